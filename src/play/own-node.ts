@@ -5,7 +5,7 @@
 
 import {
   parseScenario,
-  WORKLOADS,
+  getWorkload,
   type FailureKind,
   type RunRecord,
   type Scenario,
@@ -98,12 +98,12 @@ export const DEFAULT_OWN_EXPERIMENT: Experiment = {
  * undefined, the node is the built-in one, which runs the broadcast workload.
  */
 export function acceptsValues(own: OwnNode | undefined): boolean {
-  return WORKLOADS[own?.workload ?? "broadcast"].adds !== undefined;
+  return getWorkload(own?.workload ?? "broadcast").adds !== undefined;
 }
 
 /** Returns the workload's initial scenario, with the placeholder LAST replaced by the last node. */
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
-  const { initialScenario = "" } = WORKLOADS[workload];
+  const { initialScenario = "" } = getWorkload(workload);
   return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);
 }
 

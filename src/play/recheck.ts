@@ -4,7 +4,7 @@
  * corrects that verdict.
  */
 
-import { FULL_RECOVERY_SECONDS } from "../tester/tester.ts";
+import { FULL_RECOVERY_SECONDS, getWorkload } from "../tester/tester.ts";
 import { type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";
@@ -50,7 +50,8 @@ export function chooseRecheck(
     return isNeverQuiet(run, experiment) ? withOtherLatency(experiment, run) : undefined;
   }
   // The run did not pass. Its requests may have failed because no leader had been elected yet.
-  const mayLackLeader = own.workload === "lin-kv" && experiment.steps.every(isRequestStep);
+  const mayLackLeader =
+    getWorkload(own.workload).mayElectLeader && experiment.steps.every(isRequestStep);
   return mayLackLeader ? afterWarmUp(experiment) : undefined;
 }
 

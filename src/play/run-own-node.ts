@@ -3,7 +3,7 @@
  * the viewer displays.
  */
 
-import { formatList, WORKLOADS } from "../tester/tester.ts";
+import { formatList, getWorkload } from "../tester/tester.ts";
 import { makeJournalReader } from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
@@ -89,7 +89,7 @@ async function fetchRun(
  */
 function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | undefined {
   const isMissingValues = run.details.failures.includes("missing");
-  if (!WORKLOADS[workload].hasTopology || !isMissingValues) return undefined;
+  if (!getWorkload(workload).hasTopology || !isMissingValues) return undefined;
   const kills = run.faults
     .filter(({ kind }) => kind === "kill")
     .flatMap(({ nodes, startMs }) => nodes.map((node) => [node, startMs] as const));

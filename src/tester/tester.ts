@@ -20,7 +20,13 @@ export {
 
 // Workloads and test options.
 export { TOPOLOGIES, type TopologyName } from "./run/options.ts";
-export { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workloads/index.ts";
+export {
+  getWorkload,
+  registerWorkload,
+  WORKLOAD_NAMES,
+  WORKLOADS,
+  type WorkloadName,
+} from "./workloads/index.ts";
 export { findPartitioningSeed, MAX_SEED_ATTEMPTS, partitionsNetwork } from "./workloads/seeds.ts";
 export {
   checkOptions,

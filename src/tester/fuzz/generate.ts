@@ -9,6 +9,7 @@
 import { LATENCY_DISTRIBUTIONS } from "../run/network.ts";
 import { Random } from "../run/random.ts";
 import { lastStepMs, toScenario, type Plan } from "../shrink/plan.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { appliesTo, generateFaults } from "./faults.ts";
 import { generateOperations } from "./operations.ts";
@@ -86,7 +87,7 @@ function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: numbe
   if (!fixed.has("keyCount") && usesKeys(base)) {
     run = { ...run, keyCount: random.pick([1, 1, 2, 3, base.keyCount]) };
   }
-  if (!fixed.has("maxTxnLength") && base.workload.startsWith("txn-")) {
+  if (!fixed.has("maxTxnLength") && getWorkload(base.workload).hasTransactions) {
     run = { ...run, maxTxnLength: random.pick([2, base.maxTxnLength, base.maxTxnLength]) };
   }
   return run;

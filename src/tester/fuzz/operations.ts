@@ -5,9 +5,9 @@
 
 import { type PacketContent } from "../run/network.ts";
 import { type Random } from "../run/random.ts";
-import { type PlannedOperation } from "../shrink/plan.ts";
-import { toRequest } from "../shrink/requests.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { hasFinalPhase, type PlannedOperation } from "../shrink/plan.ts";
+import { roleOf, toRequest } from "../shrink/requests.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 /**
@@ -23,8 +23,8 @@ const MEAN_IDLE_GAP_MS = 1000;
 const LATE_START_PROBABILITY = 0.2;
 
 /**
- * Returns `count` operations, all scheduled at or before `maxMs`. In the Kafka workload, also
- * inserts an `assign` operation before each client's first poll.
+ * Returns `count` operations, all scheduled at or before `maxMs`. Also inserts any request that
+ * the workload needs before a client's first poll.
  */
 export function generateOperations(
   random: Random,
@@ -37,20 +37,18 @@ export function generateOperations(
   // Some runs use only two of the clients, because fewer clients make conflicts more frequent.
   const workers = random.shuffle(Array.from({ length: concurrency }, (_, index) => index));
   const active = random.chance(0.3) ? workers.slice(0, 2) : workers;
-  const assigned = new Set<number>();
+  const pollers = new Set<number>();
   const planned = generateTimes(random, options, count, maxMs).map((atMs) => {
     return { atMs, worker: random.pick(active), body: nextRequest() };
   });
-  const sentKeys = new Set(planned.flatMap(({ body }) => body["key"] ?? []));
-  const keys = sentKeys.size > 0 ? [...sentKeys] : ["0"];
+  const setup = getWorkload(workload).requests.beforeFirstPoll?.(planned.map(({ body }) => body));
   return planned.flatMap(({ atMs, worker, body }) => {
     const step = { atMs, node: nodes[worker % nodes.length] ?? "", client: `p${worker}` };
-    // A Kafka client polls only the keys that have been assigned to it.
-    const needsAssign = workload === "kafka" && body["type"] === "poll" && !assigned.has(worker);
-    if (!needsAssign) return { ...step, body };
-    assigned.add(worker);
+    const isFirstPoll = roleOf(workload, body["type"]) === "poll" && !pollers.has(worker);
+    if (setup === undefined || !isFirstPoll) return { ...step, body };
+    pollers.add(worker);
     return [
-      { ...step, body: { type: "assign", keys } },
+      { ...step, body: setup },
       { ...step, body },
     ];
   });
@@ -64,7 +62,9 @@ function generateTimes(
 ): number[] {
   const pickMeanGapMs = (): number => random.pick([...MEAN_GAPS_MS, latencyMs / 2, latencyMs]);
   let meanGapMs = pickMeanGapMs();
-  const startsLate = random.chance(workload === "lin-kv" ? 0.5 : LATE_START_PROBABILITY);
+  const startsLate = random.chance(
+    getWorkload(workload).mayElectLeader ? 0.5 : LATE_START_PROBABILITY,
+  );
   let nowMs = startsLate ? random.float() * maxMs * 0.8 : 0;
   const times = Array.from({ length: count }, (_, index) => {
     if (index > 0 && random.chance(IDLE_GAP_PROBABILITY)) {
@@ -84,18 +84,22 @@ function generateTimes(
  */
 function makeRequestGenerator(random: Random, options: TestOptions): () => PacketContent {
   const { workload, nodes, concurrency } = options;
-  const generator = WORKLOADS[workload].makeGenerator(random, options);
-  const skipReadProbability = workload === "lin-kv" ? 0 : random.pick([0, 0.6, 0.9]);
+  const generator = getWorkload(workload).makeGenerator(random, options);
+  // Without final reads, only the script's own reads can observe its writes.
+  const { roles = {} } = getWorkload(workload).requests;
+  const needsReads = Object.values(roles).includes("read") && !hasFinalPhase(workload);
+  const skipReadProbability = needsReads ? 0 : random.pick([0, 0.6, 0.9]);
   return () => {
     for (;;) {
-      // The lin-kv generator uses the client's index to choose between reading and writing. Pass
+      // A generator may use the client's index to choose between reading and writing. Pass
       // the generator a random index, so that every client in the run can both read and write.
       const index = random.below(concurrency);
       const caller = { index, process: 0, node: nodes[index % nodes.length] ?? "" };
-      const { f, value } = generator.next(caller, 0);
-      const isRead = f === "read" || f === "poll";
-      if (f === "crash" || (isRead && random.chance(skipReadProbability))) continue;
-      return toRequest(workload, { index: 0, timeNs: 0, type: "invoke", process: 0, f, value });
+      const invocation = generator.next(caller, 0);
+      const role = roleOf(workload, invocation.f);
+      const isRead = role === "read" || role === "poll";
+      if (role === "local" || (isRead && random.chance(skipReadProbability))) continue;
+      return toRequest(workload, invocation);
     }
   };
 }

@@ -8,7 +8,7 @@ import { readEdn } from "../history/edn.ts";
 import { compactOperation, toEdnLine, toOperation } from "../history/history.ts";
 import { ReadStore } from "../history/reads.ts";
 import { type Outcome } from "../run/run-test.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 export interface EncodedOutcome extends Omit<Outcome, "history"> {
@@ -24,7 +24,7 @@ export function encodeOutcome(outcome: Outcome): EncodedOutcome {
 }
 
 export function decodeOutcome(encoded: EncodedOutcome, options: TestOptions): Outcome {
-  const isSetWorkload = WORKLOADS[options.workload].adds !== undefined;
+  const isSetWorkload = getWorkload(options.workload).adds !== undefined;
   const resolveNode = makeNodeResolver(options.nodes, options.concurrency);
   const reads = new ReadStore();
   const history = encoded.history.map((line, index) => {

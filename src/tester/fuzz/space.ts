@@ -4,6 +4,7 @@ import { type FaultName } from "../run/faults/kinds.ts";
 import { hasFinalPhase } from "../shrink/plan.ts";
 import { findLimits } from "../verdict/challenge.ts";
 import { type AvailabilityGoal } from "../verdict/stats.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 /** The settings of one run. */
@@ -52,7 +53,7 @@ export function makeSearchSpace(
 }
 
 export function usesKeys({ workload }: TestOptions): boolean {
-  return workload === "kafka" || workload.startsWith("txn-");
+  return getWorkload(workload).hasKeyPool === true;
 }
 
 export function clientsPerNode({ concurrency, nodes }: TestOptions): number {

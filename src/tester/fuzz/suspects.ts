@@ -6,13 +6,14 @@
 
 import { isClient } from "../../node/message.ts";
 import { pairCalls, type Call } from "../history/calls.ts";
-import { EdnMap, getItems, Keyword } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { type NetworkEventType, type Packet } from "../run/network.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { failuresIn, isTimeout, type Failure, type FailureKind } from "../shrink/failure.ts";
 import { hasFinalPhase } from "../shrink/plan.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
+import { hasTimedOut } from "../workloads/failure.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { type FuzzRun } from "./space.ts";
 
@@ -41,8 +42,9 @@ export function suspectsIn(observation: Observation, base: TestOptions): readonl
   if (failures.length === 0) return [];
   const calls = pairCalls(outcome.history, command.nodes, command.concurrency);
   const isDueToSlowness = (failure: Failure): boolean => {
-    // "unseen" is the Kafka anomaly in which no poll returned a message that had been sent.
-    if (failure.type === "unseen") return wasStillPolling(calls);
+    if (failure.kind === "safety" || failure.kind === "missing") {
+      return getWorkload(command.workload).isDueToSlowness?.(failure, calls) ?? false;
+    }
     if (!isTimeout(failure) || failure.type === "endless-loop") return false;
     if (failure.kind === "availability" && timedOutDuringFault(checked, calls)) return false;
     return mayBeElecting(command, base) || isOverloaded(observation, calls, base);
@@ -96,12 +98,6 @@ export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
   return { ...run, recoverySeconds };
 }
 
-const NET_TIMEOUT = Keyword.of("net-timeout");
-
-function hasTimedOut({ completion }: Call): boolean {
-  return completion.error === NET_TIMEOUT;
-}
-
 function getTimeMs({ timeNs }: Operation): number {
   return timeNs / 1e6;
 }
@@ -116,12 +112,12 @@ function timedOutDuringFault({ verdict }: CheckedRun, calls: readonly Call[]): b
 }
 
 /**
- * True if a lin-kv run has fewer nodes or a higher latency than the user's test. Under those
- * conditions, a correct consensus protocol may never manage to elect a leader.
+ * True if the nodes may need a leader, and the run has fewer nodes or a higher latency than the
+ * user's test. A correct consensus protocol may then never manage to elect one.
  */
 function mayBeElecting(run: TestOptions, base: TestOptions): boolean {
   const isHarder = run.latencyMs > base.latencyMs || run.nodes.length < base.nodes.length;
-  return run.workload === "lin-kv" && isHarder;
+  return getWorkload(run.workload).mayElectLeader === true && isHarder;
 }
 
 /** The clients' default timeout. A reply that takes longer than this is late. */
@@ -163,29 +159,4 @@ function hasLateReply(events: Observation["events"]): boolean {
     const requestMs = isClient(dest) && requestTimes.get(`${dest} ${content["in_reply_to"]}`);
     return typeof requestMs === "number" && timeMs - requestMs > LATE_REPLY_MS;
   });
-}
-
-/**
- * True if any of Kafka's final polls timed out, or if the polls were still returning messages near
- * the end of the final phase. That phase has a time limit, so it can end before a slow node has
- * returned every message.
- */
-function wasStillPolling(calls: readonly Call[]): boolean {
-  const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
-  const last = polls.at(-1);
-  if (last === undefined) return false;
-  const recentMs = getTimeMs(last.completion) - LATE_REPLY_MS;
-  return polls.some((poll) => {
-    return hasTimedOut(poll) || (getTimeMs(poll.completion) > recentMs && hasMessages(poll));
-  });
-}
-
-/**
- * True if a poll returned any messages. The value of a completed poll has the form
- * `[[:poll {key [[offset message] …]}]]`.
- */
-function hasMessages({ completion }: Call): boolean {
-  const [step = null] = getItems(completion.value) ?? [];
-  const [, messages] = getItems(step) ?? [];
-  return messages instanceof EdnMap && messages.entries.some(([, list]) => getItems(list)?.length);
 }

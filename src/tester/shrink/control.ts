@@ -9,8 +9,9 @@
  */
 
 import { type PacketContent } from "../run/network.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type Plan } from "./plan.ts";
-import { requestKeys, microOperations } from "./requests.ts";
+import { requestKeys } from "./requests.ts";
 
 /**
  * Appends the control operations that the plan needs, if any. They are scheduled for the moment
@@ -28,34 +29,7 @@ export function withControlOperations(plan: Plan): Plan {
 function controlRequests({ options: { workload }, operations }: Plan): readonly PacketContent[] {
   const bodies = operations.map(({ body }) => body);
   // Use a key that no other operation uses.
-  const key = Math.max(-1, ...bodies.flatMap(requestKeys).map(Number).filter(Number.isInteger)) + 1;
-  if (workload === "lin-kv") {
-    const has = (type: string): boolean => bodies.some((body) => body["type"] === type);
-    if (has("write") && !has("cas")) return [];
-    return [
-      { type: "write", key, value: 1 },
-      { type: "cas", key, from: 1, to: 2 },
-      { type: "read", key },
-    ];
-  }
-  if (!workload.startsWith("txn-") || hasReadOfAnotherWrite(bodies)) return [];
-  return [
-    { type: "txn", txn: [[workload === "txn-list-append" ? "append" : "w", key, 1]] },
-    { type: "txn", txn: [["r", key, null]] },
-  ];
-}
-
-/**
- * True if one transaction reads a key that another transaction writes. Such a pair always creates a
- * dependency.
- */
-function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
-  const steps = bodies.flatMap((body, txn) =>
-    microOperations(body).map(([f, key]) => ({ txn, f, key })),
-  );
-  const writes = steps.filter(({ f }) => f !== "r");
-  return steps.some(
-    ({ txn, f, key }) =>
-      f === "r" && writes.some((write) => write.key === key && write.txn !== txn),
-  );
+  const keys = bodies.flatMap((body) => requestKeys(workload, body));
+  const key = Math.max(-1, ...keys.map(Number).filter(Number.isInteger)) + 1;
+  return getWorkload(workload).requests.samples?.controls?.(bodies, key) ?? [];
 }

@@ -1,10 +1,6 @@
-/**
- * Functions that turn one plan into another. A plan describes a run as a list of timed steps, each
- * of which is a client operation or a fault. The shrinker uses these edits to build the smaller
- * runs that it tries (see starting-points.ts and reductions.ts).
- */
+/** Edits with which the shrinker builds smaller plans (see starting-points.ts and reductions.ts). */
 
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import {
   lastStepMs,
@@ -91,7 +87,7 @@ function isNodeFault({ action }: PlannedFault): boolean {
  */
 export function keepKeys(plan: Plan, keys: ReadonlySet<string>): Plan {
   const operations = plan.operations.flatMap((operation) => {
-    const body = restrictToKeys(operation.body, keys);
+    const body = restrictToKeys(plan.options.workload, operation.body, keys);
     return body === undefined ? [] : { ...operation, body };
   });
   return withSteps(plan, { operations });
@@ -152,7 +148,7 @@ export function mapAddedValues(plan: Plan, replace: (value: unknown) => unknown)
   const operations = plan.operations.map((operation) => {
     const value = addedValue(workload, operation.body);
     if (value === undefined) return operation;
-    const body = { ...operation.body, [`${WORKLOADS[workload].adds?.key}`]: replace(value) };
+    const body = { ...operation.body, [`${getWorkload(workload).adds?.key}`]: replace(value) };
     return { ...operation, body };
   });
   return { ...plan, operations };
@@ -160,7 +156,7 @@ export function mapAddedValues(plan: Plan, replace: (value: unknown) => unknown)
 
 /** True if the plan's workload adds values to a set, as broadcast and g-set do. */
 export function isSetPlan({ options }: Plan): boolean {
-  return WORKLOADS[options.workload].adds !== undefined;
+  return getWorkload(options.workload).adds !== undefined;
 }
 
 /**

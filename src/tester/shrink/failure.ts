@@ -5,45 +5,22 @@
  * is missing a value.
  */
 
-import { formatNode, pairCalls, type Call, type NodeName } from "../history/calls.ts";
-import { isVector, getItems, Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
-import { formatTimes, formatValue, pluralize } from "../history/text.ts";
+import { formatNode, pairCalls, type Call } from "../history/calls.ts";
+import { formatValue } from "../history/text.ts";
 import { type Violation } from "../run/incidents.ts";
 import { findStackTraces } from "../run/nodes/stack-traces.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
+import {
+  hasTimedOut,
+  invocationTimes,
+  type Failure,
+  type FailureKind,
+} from "../workloads/failure.ts";
+import { getWorkload } from "../workloads/index.ts";
+import { roleOf } from "./requests.ts";
 
-export type FailureKind =
-  /** A reply that no correct node could have given. */
-  | "safety"
-  /** A node exited or violated the protocol. */
-  | "crash"
-  /** A node stopped replying. An overloaded machine can look the same. */
-  | "hang"
-  /** Fewer operations succeeded than `--availability` requires. */
-  | "availability"
-  /** The final reads lack an acknowledged write, which might still arrive if given more time. */
-  | "missing";
-
-/** A failure, as plain JSON data. */
-export interface Failure {
-  readonly kind: FailureKind;
-  /** The anomaly or violation, such as "G1c" or "early-exit". Undefined if it is not known. */
-  readonly type?: string | undefined;
-  /** A short noun phrase for headlines: "duplicate ID". */
-  readonly title: string;
-  /** The details: "n1 is missing value 0". May span several lines. */
-  readonly text: string;
-  /** The node at fault, if there is a single one. */
-  readonly node?: string | undefined;
-  /** The affected value of a set workload, or the total that a counter should have. */
-  readonly value?: Json;
-  /**
-   * The invocation times of the operations that show the failure. Times are measured from the start
-   * of the history. The list may be empty.
-   */
-  readonly invokedMs: readonly number[];
-}
+export type { Failure, FailureKind };
 
 /**
  * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
@@ -154,8 +131,10 @@ function malformedReplies(calls: readonly Call[]): Failure[] {
 
 function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[] {
   // A final read must always get a reply. Other requests are allowed to time out if the run has
-  // faults, and also in lin-kv, where a leader election can outlast the clients' short timeout.
-  const mustReply = faults.length === 0 && workload !== "lin-kv";
+  // faults, or if the nodes may be electing a leader.
+  const mustReply = faults.length === 0 && !getWorkload(workload).mayElectLeader;
+  const hasReply = (call: Call): boolean =>
+    !hasTimedOut(call) && roleOf(workload, call.invocation.f) !== "local";
   const isSilentCluster = calls.every(hasTimedOut);
   return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, nodeCalls]) => {
     const silence = nodeCalls.slice(nodeCalls.findLastIndex(hasReply) + 1).filter(hasTimedOut);
@@ -175,20 +154,14 @@ function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[]
   });
 }
 
-const NET_TIMEOUT = Keyword.of("net-timeout");
-
-function hasTimedOut({ completion }: Call): boolean {
-  return completion.error === NET_TIMEOUT;
-}
-
-/** A "crash" operation crashes a client on purpose, so it gets no reply from the node. */
-function hasReply(call: Call): boolean {
-  return !hasTimedOut(call) && call.invocation.f !== "crash";
-}
-
-function availabilityFailures({ availability }: Verdict, calls: readonly Call[]): Failure[] {
+function availabilityFailures(
+  { workload, availability }: Verdict,
+  calls: readonly Call[],
+): Failure[] {
   if (availability.validity) return [];
-  const failed = calls.filter(({ type, invocation }) => type !== "ok" && invocation.f !== "crash");
+  const failed = calls.filter(
+    ({ type, invocation }) => type !== "ok" && roleOf(workload, invocation.f) !== "local",
+  );
   const byType = Map.groupBy(failed, (call) => (hasTimedOut(call) ? "timeout" : "error"));
   return [...byType].flatMap(([type, [first]]) => {
     if (first === undefined) return [];
@@ -202,145 +175,8 @@ function availabilityFailures({ availability }: Verdict, calls: readonly Call[])
   });
 }
 
-function workloadFailures(verdict: Verdict, calls: readonly Call[]): Failure[] {
-  const { workload, workloadVerdict } = verdict;
-  if (verdict.values !== undefined) return setFailures(verdict, calls);
-  if (workloadVerdict.validity !== false) return [];
-  const safety = (type: string, title: string): Failure => {
-    const reason =
-      workloadVerdict.reasons.find(({ anomalyType }) => anomalyType === type) ??
-      workloadVerdict.reasons[0];
-    const invokedMs = invocationTimes(reason?.calls ?? []);
-    return { kind: "safety", type, title, text: reason?.text ?? title, invokedMs };
-  };
-  switch (workload) {
-    case "g-counter":
-    case "pn-counter":
-      return counterFailures(verdict, calls);
-    case "kafka":
-      return keywordsAt(verdict, "error-types")
-        .filter((type) => !INCONCLUSIVE_ANOMALIES.has(type))
-        .filter((type) => type !== "unseen" || hasUnseenSend(verdict, calls))
-        .map((type): Failure => {
-          const failure = safety(type, KAFKA_TITLES[type] ?? type.replaceAll("-", " "));
-          return type === "unseen" ? { ...failure, kind: "missing" } : failure;
-        });
-    case "txn-list-append":
-    case "txn-rw-register":
-      return keywordsAt(verdict, "anomaly-types")
-        .filter((type) => !INCONCLUSIVE_ANOMALIES.has(type))
-        .map((type) => safety(type, `${type} anomaly`));
-    case "lin-kv":
-      return [safety("nonlinearizable", "not linearizable")];
-    case "unique-ids":
-      return [safety("duplicate-id", "duplicate ID")];
-    default:
-      return [safety("wrong-reply", "wrong reply")];
-  }
-}
-
-const INCONCLUSIVE_ANOMALIES = new Set(["empty-transaction-graph", "cycle-search-timeout"]);
-
-const KAFKA_TITLES: Readonly<Record<string, string>> = {
-  duplicate: "duplicated message",
-  "lost-write": "lost message",
-  unseen: "message never polled",
-  phantom: "phantom message",
-};
-
-function keywordsAt({ workloadVerdict }: Verdict, key: string): string[] {
-  return (getItems(workloadVerdict.toEdn().get(key) ?? null) ?? []).map(
-    (keyword) => `${toJson(keyword)}`,
-  );
-}
-
-/**
- * True if a send was acknowledged on one of the keys that have unseen (never polled) messages. This
- * needs checking because Jepsen can report a message as unseen even though its send was never
- * acknowledged.
- */
-function hasUnseenSend({ workloadVerdict }: Verdict, calls: readonly Call[]): boolean {
-  const unseenKeys = workloadVerdict.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
-  return calls.some(({ type, invocation: { f, value } }) => {
-    const [send = null] = getItems(value) ?? [];
-    return (
-      f === "send" && type === "ok" && unseenKeys.some(([key]) => isVector(send) && key === send[1])
-    );
-  });
-}
-
-/**
- * Returns one failure for each wrong final read of a counter. A total above the sum of all positive
- * deltas is a safety violation. Any other wrong total counts as "missing", because the counter
- * might still converge.
- */
-function counterFailures({ workloadVerdict }: Verdict, calls: readonly Call[]): Failure[] {
-  const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
-  const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
-  const highest = sumDeltas(adds.filter((add) => Number(add.invocation.value) > 0));
-  const indeterminate = adds.filter(({ type }) => type === "info").length;
-  const margin =
-    indeterminate > 0 ? ` plus any of ${pluralize(indeterminate, "indeterminate add")}` : "";
-  const wrongReads = new Set(workloadVerdict.reasons.flatMap((reason) => reason.calls ?? []));
-  return [...wrongReads]
-    .filter(({ completion }) => completion.isFinal)
-    .map(({ node, completion }): Failure => {
-      const text = `${formatNode(node)} read ${formatValue(completion.value)}, expected ${expected}${margin}`;
-      const details = { text, node: formatNode(node), value: expected, invokedMs: [] };
-      return Number(completion.value) > highest
-        ? { kind: "safety", type: "overcount", title: "counter too high", ...details }
-        : { kind: "missing", type: "wrong-total", title: "wrong total", ...details };
-    });
-}
-
-function sumDeltas(adds: readonly Call[]): number {
-  return adds.reduce((sum, { invocation }) => sum + Number(invocation.value), 0);
-}
-
-function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Failure[] {
-  if (values === undefined) return [];
-  const adds = new Map(calls.map((call) => [call.invocation.value, call]));
-  const about = (value: Edn): Pick<Failure, "value" | "invokedMs"> => {
-    const add = adds.get(value);
-    return { value: toJson(value), invokedMs: invocationTimes(add === undefined ? [] : [add]) };
-  };
-  const missing = (value: Edn, text: string, node?: NodeName): Failure => {
-    const name = node === undefined ? undefined : formatNode(node);
-    return {
-      kind: "missing",
-      type: "value",
-      title: "lost value",
-      text,
-      node: name,
-      ...about(value),
-    };
-  };
-  return [
-    ...values.phantoms.map((value): Failure => {
-      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
-      return { kind: "safety", type: "phantom", title: "phantom value", text, ...about(value) };
-    }),
-    ...values.duplicates.map(([value, count]): Failure => {
-      const text = `A read returned value ${formatValue(value)} ${formatTimes(count)}`;
-      return { kind: "safety", type: "repeated", title: "duplicated value", text, ...about(value) };
-    }),
-    ...values.missing.flatMap(({ node, values: absent }) =>
-      absent.map((value) =>
-        missing(value, `${formatNode(node)} is missing value ${formatValue(value)}`, node),
-      ),
-    ),
-    ...(isDurable ? values.lostWithNode : []).map((value) =>
-      missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
-    ),
-    // A value has vanished if a node returned it and a later read of that node lacks it. Shrinking
-    // may leave only the final reads, and the same bug then shows up as a missing value. The two
-    // failures must match, so a vanished value also has the kind "missing".
-    ...values.vanished.map(({ node, element }) =>
-      missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
-    ),
-  ];
-}
-
-function invocationTimes(calls: readonly Call[]): number[] {
-  return calls.map(({ invocation }) => Math.round(invocation.timeNs / 1e6));
+function workloadFailures(verdict: Verdict, calls: readonly Call[]): readonly Failure[] {
+  const { workload, workloadVerdict, isDurable } = verdict;
+  if (workloadVerdict.validity !== false && workloadVerdict.values === undefined) return [];
+  return getWorkload(workload).failures(workloadVerdict, { calls, isDurable });
 }

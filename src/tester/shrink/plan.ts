@@ -1,13 +1,9 @@
-/**
- * A plan is a run as plain data: options, timed client operations and timed faults. A planned run
- * has no random load and no nemesis. Every step is explicit, so the shrinker and the fuzzer can
- * edit the steps one at a time.
- */
+/** Plans, and their conversion to test options. */
 
 import { type FaultAction, formatScenario, type Scenario } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { Random } from "../run/random.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import {
   completeOptions,
   DEFAULT_OPTIONS,
@@ -15,6 +11,10 @@ import {
   type TestOptions,
 } from "../workloads/test-options.ts";
 
+/**
+ * A run as plain data: options, timed client operations and timed faults. It has no random load and
+ * no nemesis. The operations and faults are its steps, which can be edited one at a time.
+ */
 export interface Plan {
   readonly options: PlanOptions;
   /** Ordered by time. */
@@ -72,7 +72,7 @@ export function toTestOptions(plan: Plan): PlanTestOptions {
  * an `ask` step.
  */
 export function toScenario({ options, operations, faults }: Plan): Scenario {
-  const { adds } = WORKLOADS[options.workload];
+  const { adds } = getWorkload(options.workload);
   const requests = operations.map(({ atMs, node, body, client }): Scenario[number] => {
     if (client !== undefined) return { atMs, action: "ask", node, client, body };
     const value = adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;
@@ -90,7 +90,7 @@ export function toTestArgs(plan: Plan): readonly string[] {
   const hasDefaultNames = nodes.join() === nodeNames(nodes.length).join();
   const scenario = toScenario(plan);
   const args: readonly (readonly [name: string, value: string | number | undefined])[] = [
-    ["-w", workload === "broadcast" ? undefined : workload],
+    ["-w", workload === DEFAULT_OPTIONS.workload ? undefined : workload],
     hasDefaultNames ? ["--node-count", nodes.length] : ["--nodes", nodes.join()],
     ["--concurrency", concurrency],
     ["--latency", latencyMs > 0 ? latencyMs : undefined],
@@ -106,7 +106,10 @@ export function toTestArgs(plan: Plan): readonly string[] {
 
 /** True if the workload ends with a recovery period and final reads or polls. */
 export function hasFinalPhase(workload: PlanOptions["workload"]): boolean {
-  const generator = WORKLOADS[workload].makeGenerator(new Random(0, "operations"), DEFAULT_OPTIONS);
+  const generator = getWorkload(workload).makeGenerator(
+    new Random(0, "operations"),
+    DEFAULT_OPTIONS,
+  );
   return generator.final !== undefined;
 }
 

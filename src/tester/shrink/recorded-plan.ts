@@ -1,16 +1,13 @@
-/**
- * Converts a recorded history into a plan, which is a list of timed client operations and faults.
- * Running the plan repeats the recorded run, and the shrinker can edit the plan.
- */
+/** Converts a recorded history into a plan that repeats the run. */
 
 import { makeNodeResolver, scenarioProcess } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
 import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
 import { type FaultAction } from "../run/faults/scenario.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { completeOptions, type TestOptions } from "../workloads/test-options.ts";
 import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
-import { toRequest } from "./requests.ts";
+import { roleOf, toRequest } from "./requests.ts";
 
 /**
  * Builds the plan of a run. `test` holds the options of the run that produced `history`.
@@ -40,7 +37,7 @@ export function planFromHistory(history: readonly Operation[], test: TestOptions
 }
 
 function splitScenario({ scenario, workload }: TestOptions): Omit<Plan, "options"> {
-  const { adds } = WORKLOADS[workload];
+  const { adds } = getWorkload(workload);
   const operations: PlannedOperation[] = [];
   const faults: PlannedFault[] = [];
   for (const step of scenario) {
@@ -64,9 +61,9 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
   return history.flatMap((operation) => {
     const { process, type, f, isFinal, timeNs } = operation;
     if (typeof process !== "number" || process >= firstScenarioProcess) return [];
-    // A `crash` operation only makes a worker continue as a new Jepsen process. The plan needs no
+    // A local operation only makes a worker continue as a new Jepsen process. The plan needs no
     // step for that, because each process already gets its own client.
-    if (type !== "invoke" || isFinal || f === "crash") return [];
+    if (type !== "invoke" || isFinal || roleOf(test.workload, f) === "local") return [];
     return {
       atMs: Math.min(Math.round(timeNs / 1e6), test.timeLimitSeconds * 1000),
       node: `${resolveNode(process)}`,

@@ -1,12 +1,13 @@
 /**
- * The reductions with which the shrinker simplifies a failing plan. A plan consists of a run's
- * options, timed operations and timed faults. The operations and faults are the plan's steps.
+ * The reductions with which the shrinker simplifies a failing plan.
  *
  * Each reduction is a generator of candidate plans, and yields the simplest candidates first. No
  * candidate is more complex than the original plan, and the shrinker skips any candidate that
  * equals the original, so repeated reduction terminates.
  */
 
+import { getWorkload } from "../workloads/index.ts";
+import { asArray } from "../workloads/requests.ts";
 import {
   isSetPlan,
   keepKeys,
@@ -20,7 +21,7 @@ import {
 } from "./edits.ts";
 import { type Failure } from "./failure.ts";
 import { lastStepMs, toScenario, withOptions, type Plan } from "./plan.ts";
-import { requestKeys, microOperations } from "./requests.ts";
+import { requestKeys, roleOf } from "./requests.ts";
 
 export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 
@@ -35,7 +36,7 @@ export const REDUCTIONS: readonly Reduction[] = [
   removeFaults,
   removeKeys,
   removeOperations,
-  shortenTransactions,
+  shortenRequests,
   removeSessions,
   shortenWaits,
   simplifyNetwork,
@@ -99,12 +100,16 @@ function* removeFaults(plan: Plan): Generator<Plan> {
 }
 
 function* removeKeys(plan: Plan): Generator<Plan> {
-  const keys = [...new Set(plan.operations.flatMap(({ body }) => requestKeys(body)))];
+  const keys = [
+    ...new Set(plan.operations.flatMap(({ body }) => requestKeys(plan.options.workload, body))),
+  ];
   for (const kept of sublists(keys)) yield keepKeys(plan, new Set(kept));
 }
 
 function* removeOperations(plan: Plan): Generator<Plan> {
-  const writes = plan.operations.filter(({ body }) => body["type"] !== "read");
+  const writes = plan.operations.filter(
+    ({ body }) => roleOf(plan.options.workload, body["type"]) !== "read",
+  );
   yield withSteps(plan, { operations: writes });
   for (const operations of sublists(plan.operations)) yield withSteps(plan, { operations });
 }
@@ -120,10 +125,12 @@ function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   }
 }
 
-function* shortenTransactions(plan: Plan): Generator<Plan> {
+function* shortenRequests(plan: Plan): Generator<Plan> {
+  const { stepsField } = getWorkload(plan.options.workload).requests;
+  if (stepsField === undefined) return;
   for (const [index, operation] of plan.operations.entries()) {
-    for (const txn of sublists(microOperations(operation.body))) {
-      const shorter = { ...operation, body: { ...operation.body, txn } };
+    for (const steps of sublists(asArray(operation.body[stepsField]))) {
+      const shorter = { ...operation, body: { ...operation.body, [stepsField]: steps } };
       yield { ...plan, operations: plan.operations.with(index, shorter) };
     }
   }

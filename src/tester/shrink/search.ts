@@ -1,6 +1,5 @@
 /**
- * Searches for the smallest plan that fails in the same way as a recorded run. A plan consists of a
- * run's options, timed operations and timed faults.
+ * Searches for the smallest plan that fails in the same way as a recorded run.
  *
  * The search first finds a starting point, which is any plan that reproduces the failure. The
  * search then keeps reducing that plan for as long as the reduced plan still fails. Finally, the

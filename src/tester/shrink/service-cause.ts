@@ -7,6 +7,7 @@ import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
 import { excerpt, formatTimes } from "../history/text.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { type Exchange } from "./exchanges.ts";
 import { type Failure } from "./failure.ts";
 import { type Plan } from "./plan.ts";
@@ -61,14 +62,10 @@ export function serviceCause(
   exchanges: readonly Exchange[],
   failure: Failure,
 ): Cause | undefined {
-  const { workload } = plan.options;
-  // Skip the register workloads, in which a node may legitimately overwrite a value it has not
-  // read.
-  const isAccumulating = workload !== "lin-kv" && workload !== "txn-rw-register";
-  if (!isAccumulating || (failure.kind !== "safety" && failure.kind !== "missing"))
-    return undefined;
+  const { accumulates } = getWorkload(plan.options.workload);
+  if (!accumulates || (failure.kind !== "safety" && failure.kind !== "missing")) return undefined;
   const accesses = findAccesses(exchanges);
-  const miscount = findMiscount(exchanges, failure);
+  const miscount = findMiscount(plan, exchanges, failure);
   const lost = findBlindWrites(accesses).find((blind) => losesUpdate(blind, exchanges, miscount));
   if (lost !== undefined) {
     const { node, service } = lost.write;
@@ -80,14 +77,16 @@ export function serviceCause(
 }
 
 function findMiscount(
+  { options }: Plan,
   exchanges: readonly Exchange[],
-  { type, node, value: expected }: Failure,
+  { node, value: expected }: Failure,
 ): Miscount | undefined {
-  if (type !== "wrong-total" && type !== "overcount") return undefined;
+  const { counts } = getWorkload(options.workload);
+  if (counts === undefined) return undefined;
   const finalRead = exchanges.findLast(
     ({ request }) => isClient(request.src) && request.dest === node,
   );
-  const shortfall = Number(expected) - Number(finalRead?.reply?.["value"]);
+  const shortfall = Number(expected) - Number(finalRead?.reply?.[counts.readKey]);
   return finalRead && { finalRead, expected: Number(expected), shortfall };
 }
 
@@ -196,13 +195,15 @@ function leaves(json: unknown, path = ""): readonly string[] {
  * a run with exactly one add is examined.
  */
 function repeatedAdd(
-  { operations }: Plan,
+  { options, operations }: Plan,
   accesses: readonly Access[],
   { shortfall }: Miscount,
 ): Cause | undefined {
-  const [add, ...otherAdds] = operations.filter(({ body }) => body["type"] === "add");
+  const { counts } = getWorkload(options.workload);
+  if (counts === undefined) return undefined;
+  const [add, ...otherAdds] = operations.filter(({ body }) => body["type"] === counts.f);
   if (add === undefined || otherAdds.length > 0) return undefined;
-  const delta = Number(add.body["delta"]);
+  const delta = Number(add.body[counts.key]);
   const increments = accesses.filter(
     ({ type, value, current = "0" }) =>
       type !== "read" && Number(value) - Number(current) === delta,

@@ -1,6 +1,6 @@
 /**
  * Explains a failure of a set workload (broadcast or g-set) by tracing the affected value through
- * the run's messages.
+ * the run's messages. It applies only to workloads that declare `adds`.
  */
 
 import { isObject } from "../../node/json.ts";

@@ -1,5 +1,5 @@
 /**
- * The plans (timed operations and faults) from which shrinking may start, smallest first.
+ * The plans from which shrinking may start, smallest first.
  *
  * When tests run in real time, the default budget of one minute allows only about ten rounds of
  * reduction, so it is important to start from a small plan. The shrinker first tries guesses. These
@@ -8,6 +8,8 @@
  */
 
 import { type FaultAction } from "../run/faults/scenario.ts";
+import { getWorkload } from "../workloads/index.ts";
+import { type Samples } from "../workloads/requests.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import {
   makeExcerpt,
@@ -21,7 +23,7 @@ import {
 } from "./edits.ts";
 import { type Failure } from "./failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
-import { requestKeys, microOperations, sampleRead, sampleWrite } from "./requests.ts";
+import { requestKeys, roleOf } from "./requests.ts";
 
 /** The longest time limit of a guess. Some bugs appear only if a fault lasts several seconds. */
 const MAX_GUESS_SECONDS = 10;
@@ -43,17 +45,20 @@ type Load = readonly PlannedOperation[];
 
 /**
  * Returns tiny plans that may reproduce the failure of `recorded`. They use only the kinds of fault
- * that occur in `recorded`, and never have more operations than `recorded` has.
+ * that occur in `recorded`, and never have more operations than `recorded` has. There are none
+ * if the workload has no sample requests.
  */
 export function guesses(recorded: Plan): readonly Plan[] {
-  const { nodes, timeLimitSeconds, latencyMs } = recorded.options;
+  const { workload, nodes, timeLimitSeconds, latencyMs } = recorded.options;
+  const { samples } = getWorkload(workload).requests;
+  if (samples === undefined) return [];
   const isSet = isSetPlan(recorded);
   const sizes = new Set(
     (isSet ? [1, 2, 5, nodes.length] : [1, 2, 3]).filter((size) => size <= nodes.length),
   );
   const plain = [...sizes].flatMap((size) => {
     const empty = emptyPlan(recorded, size);
-    return minimalLoads(empty, recorded).flatMap((load) =>
+    return minimalLoads(empty, recorded, samples).flatMap((load) =>
       minimalFaults(recorded, size).map((faults) => withLoad(empty, load, faults)),
     );
   });
@@ -64,9 +69,9 @@ export function guesses(recorded: Plan): readonly Plan[] {
     // Most gossip bugs appear even without latency, and the run is then easier to follow.
     ...(isSet ? plain : races),
     ...IN_FLIGHT_LATENCIES_MS.flatMap((ms) =>
-      readsDuringReplication(pair, Math.max(latencyMs, ms)),
+      readsDuringReplication(pair, samples, Math.max(latencyMs, ms)),
     ),
-    withLoad(pair, trickle(pair), []),
+    withLoad(pair, trickle(pair, samples), []),
     ...plain
       .filter(({ faults }) => faults.length > 0 && longSeconds > 1)
       .map((plan) => withOptions(plan, { timeLimitSeconds: longSeconds })),
@@ -88,11 +93,11 @@ function withLoad(plan: Plan, load: Load, faults: readonly PlannedFault[]): Plan
   };
 }
 
-function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
+function minimalLoads(plan: Plan, recorded: Plan, samples: Samples): readonly Load[] {
   const { workload, nodes } = plan.options;
   const [first = "", second = first] = nodes;
   const writesAt = (targets: readonly string[]): Load =>
-    targets.map((node, index) => ({ atMs: 0, node, body: sampleWrite(workload, index) }));
+    targets.map((node, index) => ({ atMs: 0, node, body: samples.write(index) }));
   // Two concurrent writes per node can expose a wrong forwarding rule or a race within a node.
   const burst = writesAt([...nodes, ...nodes]);
   if (isSetPlan(plan)) return [writesAt([first]), burst];
@@ -101,24 +106,26 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
     [writesAt([first]), pair],
     [writesAt([second]), pair, burst],
   ][nodes.length - 1] ?? [burst];
-  const body = sampleRead(workload);
+  const body = samples.read;
   if (body === undefined) {
     // This workload has no reads, or ends with final reads. The run stops right after the final
     // reads, so it would miss a bug that a read triggers after a delay, such as a crash on a late
     // reply. An earlier read gives such a bug time to appear.
-    const read = recorded.operations.find((operation) => operation.body["type"] === "read");
+    const read = recorded.operations.find(
+      (operation) => roleOf(workload, operation.body["type"]) === "read",
+    );
     const isUseful = read !== undefined && nodes.length === 2;
     return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;
   }
   return loads.map((writes) => [...writes, { atMs: SETTLE_MS, node: first, body }]);
 }
 
-function trickle({ options: { workload, nodes } }: Plan): Load {
+function trickle({ options: { nodes } }: Plan, samples: Samples): Load {
   return Array.from({ length: TRICKLE_LENGTH }, (_, index) => {
     return {
       atMs: index * TRICKLE_INTERVAL_MS,
       node: nodes[0] ?? "",
-      body: sampleWrite(workload, index),
+      body: samples.write(index),
     };
   });
 }
@@ -128,14 +135,12 @@ function trickle({ options: { workload, nodes } }: Plan): Load {
  * being replicated. The read is timed to be delivered between the two replication messages. In the
  * reading node's inbox, the read waits behind the first message and then overtakes the second.
  */
-function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] {
-  const { workload, nodes } = pair.options;
-  const [writer, reader] = nodes;
-  const read = sampleRead(workload);
+function readsDuringReplication(pair: Plan, samples: Samples, latencyMs: number): readonly Plan[] {
+  const [writer, reader] = pair.options.nodes;
+  const { read, batch } = samples;
   if (writer === undefined || reader === undefined || read === undefined) return [];
-  const writes = [sampleWrite(workload, 0), sampleWrite(workload, 1)];
-  const txn = writes.flatMap(microOperations).filter(([f]) => f !== "r");
-  return [...(txn.length > 0 ? [[{ type: "txn", txn }]] : []), writes].map((bodies) => {
+  const writes = [samples.write(0), samples.write(1)];
+  return [...(batch === undefined ? [] : [[batch]]), writes].map((bodies) => {
     const operations = [
       ...bodies.map((body) => ({ atMs: 0, node: writer, body, client: "writer" })),
       { atMs: Math.min(Math.round(latencyMs * 0.7), 1000), node: reader, body: read },
@@ -204,7 +209,9 @@ export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generat
   const [firstWitness = []] = witnesses;
   const anomalyMs = firstWitness.at(-1)?.atMs;
   const prefix = operations.filter(({ atMs }) => atMs <= (anomalyMs ?? Infinity));
-  const keys = new Set(firstWitness.flatMap(({ body }) => requestKeys(body)));
+  const keys = new Set(
+    firstWitness.flatMap(({ body }) => requestKeys(recorded.options.workload, body)),
+  );
   const relevant =
     keys.size > 0 ? keepKeys({ ...recorded, operations: prefix }, keys).operations : prefix;
   const isAtStart = anomalyMs === undefined && failures.every(({ kind }) => kind !== "crash");

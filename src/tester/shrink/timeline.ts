@@ -12,12 +12,13 @@ import { isService } from "../../node/services.ts";
 import { pairCalls, type Call } from "../history/calls.ts";
 import { isVector, toJson } from "../history/edn.ts";
 import { operationValue, type Operation } from "../history/history.ts";
-import { excerpt } from "../history/text.ts";
 import { formatAction } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
+import { getWorkload } from "../workloads/index.ts";
+import { describeKeyRequest, describeRequest, show, withResult } from "../workloads/requests.ts";
 import { type Exchange } from "./exchanges.ts";
 import { sortByTime, toTestOptions, type Plan, type PlannedOperation } from "./plan.ts";
-import { microOperations, toRequest } from "./requests.ts";
+import { roleOf, toRequest } from "./requests.ts";
 
 export interface ObservedRun {
   readonly plan: Plan;
@@ -38,7 +39,6 @@ interface Row {
 const COLUMNS = 80;
 const MAX_ROWS = 40;
 const MAX_EFFECTS = 6;
-const MAX_VALUE_LENGTH = 40;
 /**
  * Effects are listed beside their operations, unless some operation with effects has a text longer
  * than this. In that case, all effects are listed below their operations.
@@ -59,11 +59,11 @@ export function formatTimeline(run: ObservedRun, ending?: string): string {
   const operations = plan.operations.slice(0, MAX_ROWS).map((operation): Row => {
     const call = takeCall(plan, unmatched, operation);
     const clientLabel = operation.client === undefined ? "" : `${operation.client}: `;
-    const caused = call === undefined ? [] : takeRequests(requests, call, run.originMs);
+    const caused = call === undefined ? [] : takeRequests(run, requests, call);
     return {
       atMs: operation.atMs,
       node: operation.node,
-      text: clientLabel + describeOperation(operation.body, call),
+      text: clientLabel + describeOperation(plan, operation.body, call),
       effects: describeEffects(caused.flatMap((request) => request.caused)),
     };
   });
@@ -78,7 +78,7 @@ export function formatTimeline(run: ObservedRun, ending?: string): string {
   return formatRows([
     ...rows,
     ...(omitted > 0 ? [{ atMs: lastMs, node: "", text: `… and ${omitted} more` }] : []),
-    ...finalPolls(calls),
+    ...finalPolls(plan, calls),
     ...(ending === undefined ? [] : [{ atMs: Infinity, node: "", text: ending }]),
   ]);
 }
@@ -99,67 +99,52 @@ function takeCall(plan: Plan, calls: Call[], { node, body }: PlannedOperation): 
 }
 
 /**
- * Finds the client request that a call sent, removes it from `requests` and returns it. For a kafka
- * poll, the result also includes the `commit_offsets` request that follows the poll.
+ * Finds the first client request that a call sent, and removes it from `requests`. Returns that
+ * request, followed by any others that the call sent.
  */
-function takeRequests(requests: Exchange[], call: Call, originMs: number): readonly Exchange[] {
+function takeRequests(
+  { plan, originMs }: ObservedRun,
+  requests: Exchange[],
+  call: Call,
+): readonly Exchange[] {
   const { f, timeNs } = call.invocation;
   // Subtract a microsecond to allow for rounding in the history's times.
   const invokedMs = originMs + timeNs / 1e6 - 1e-3;
-  // A kafka `assign` operation reaches the node as a `list_committed_offsets` request.
-  const type = f === "assign" ? "list_committed_offsets" : f;
+  const [type, ...laterTypes] = getWorkload(plan.options.workload).requests.messageTypes?.[f] ?? [
+    f,
+  ];
   const index = requests.findIndex(
     ({ request }) =>
       request.dest === call.node && request.timeMs >= invokedMs && request.content["type"] === type,
   );
   const [first] = index < 0 ? [] : requests.splice(index, 1);
   if (first === undefined) return [];
-  const next = requests.slice(index).find(({ request }) => request.src === first.request.src);
-  return next?.request.content["type"] === "commit_offsets" ? [first, next] : [first];
+  const later = requests
+    .slice(index)
+    .filter(({ request }) => request.src === first.request.src)
+    .slice(0, laterTypes.length)
+    .filter(({ request }, position) => request.content["type"] === laterTypes[position]);
+  return [first, ...later];
 }
 
 /** Returns one row per node, showing the first successful final poll of that node. */
-function finalPolls(calls: readonly Call[]): readonly Row[] {
+function finalPolls(plan: Plan, calls: readonly Call[]): readonly Row[] {
+  const { workload } = plan.options;
   const polls = calls.filter(
-    ({ type, invocation: { f, isFinal } }) => type === "ok" && f === "poll" && isFinal,
+    ({ type, invocation: { f, isFinal } }) =>
+      type === "ok" && isFinal && roleOf(workload, f) === "poll",
   );
-  return [...Map.groupBy(polls, ({ node }) => `${node}`)].map(([node, [first]]) => {
-    return { atMs: Infinity, node, text: describeOperation({ type: "poll" }, first) };
+  return [...Map.groupBy(polls, ({ node }) => `${node}`)].flatMap(([node, [first]]) => {
+    if (first === undefined) return [];
+    const text = describeOperation(plan, toRequest(workload, first.invocation), first);
+    return { atMs: Infinity, node, text };
   });
 }
 
-function describeOperation(body: PacketContent, call: Call | undefined): string {
+function describeOperation(plan: Plan, body: PacketContent, call: Call | undefined): string {
   const result = call?.type === "ok" ? toJson(operationValue(call.completion)) : undefined;
-  const { type, ...fields } = body;
-  if (type === "txn") {
-    const steps = microOperations(result === undefined ? body : { txn: result });
-    const texts = steps.map(([f, key, value]) => {
-      if (f !== "r") return `${f} ${show(key)} ${f === "w" ? "=" : "←"} ${show(value)}`;
-      return result === undefined ? `r ${show(key)}` : `r ${show(key)} → ${show(value)}`;
-    });
-    return `txn [${texts.join(", ")}]${describeError(call)}`;
-  }
-  const request =
-    "key" in body ? describeKeyRequest(body) : [type, ...Object.values(fields).map(show)].join(" ");
-  return request + (result === undefined ? describeError(call) : describeResult(body, result));
-}
-
-/** `result` is the `:value` of the operation's completion in the history. */
-function describeResult(body: PacketContent, result: unknown): string {
-  const [first, second] = Array.isArray(result) ? result : [];
-  switch (body["type"]) {
-    case "read":
-      return ` → ${show("key" in body ? second : result)}`;
-    case "generate":
-    case "echo":
-      return ` → ${show(result)}`;
-    case "send":
-      return ` → offset ${show(first?.[2]?.[0])}`;
-    case "poll":
-      return ` → ${show(first?.[1])}`;
-    default:
-      return "";
-  }
+  const { requests } = getWorkload(plan.options.workload);
+  return (requests.describe?.(body, result) ?? describeRequest(body, result)) + describeError(call);
 }
 
 function describeError(call: Call | undefined): string {
@@ -167,14 +152,6 @@ function describeError(call: Call | undefined): string {
   if (error === undefined) return "";
   const name = toJson((isVector(error) ? error[0] : error) ?? null);
   return ` → ${name === "net-timeout" ? "timeout" : show(name)}`;
-}
-
-/** Describes a request to a key-value store or a kafka log. */
-function describeKeyRequest({ type, key, value, from, to, msg }: PacketContent): string {
-  const target = `${show(type)} ${show(key)}`;
-  if (type === "write") return `${target} = ${show(value)}`;
-  if (type === "send") return `${target} ← ${show(msg)}`;
-  return type === "cas" ? `${target} from ${show(from)} to ${show(to)}` : target;
 }
 
 /**
@@ -204,14 +181,7 @@ function describeExchange({ request: { dest, content }, reply, isDropped }: Exch
   if (reply["type"] === "error") {
     return `${request} → ${reply["code"] === ErrorCode.preconditionFailed ? "failed" : "not found"}`;
   }
-  const result = "value" in reply ? reply["value"] : reply["ts"];
-  return result === undefined ? request : `${request} → ${show(result)}`;
-}
-
-/** Formats a value as JSON, but leaves out the quotes around a string that looks like a name. */
-function show(value: unknown): string {
-  const isName = typeof value === "string" && /^[a-z][\w.:/-]*$/iu.test(value);
-  return excerpt(isName ? value : JSON.stringify(value ?? null), MAX_VALUE_LENGTH);
+  return withResult(request, "value" in reply ? reply["value"] : reply["ts"]);
 }
 
 function formatRows(rows: readonly Row[]): string {

@@ -9,7 +9,7 @@ import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
 import { toEdnLine, toTextLine, type Operation } from "../history/history.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { makeCompactWriter } from "../history/reads.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { makeJournal, type EventJournal } from "./journal.ts";
 import { type Results } from "./results.ts";
 import { type StoredRun } from "../verdict/checked-run.ts";
@@ -147,7 +147,7 @@ const SIZE_WARNING_BYTES = 1e9;
 /** Returns a warning if the test is expected to write more than 1 GB of history. */
 export function historySizeWarnings(format: HistoryFormat, test: TestOptions): string[] {
   const { workload, rate, timeLimitSeconds } = test;
-  if (format !== "full" || WORKLOADS[workload].adds === undefined) return [];
+  if (format !== "full" || getWorkload(workload).adds === undefined) return [];
   // Half of the operations add a value and half are reads, so there are as many reads as values.
   // The average read returns half of the values, but is written to two files. Each read therefore
   // writes `valueCount` values on average.

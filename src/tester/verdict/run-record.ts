@@ -14,7 +14,7 @@ import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts"
 import { isClientOperation, type Operation } from "../history/history.ts";
 import { type CheckedRun, type StoredRun } from "./checked-run.ts";
 import { type Summary } from "./summary.ts";
-import { ADD_OPERATIONS, WORKLOADS } from "../workloads/index.ts";
+import { ADD_OPERATIONS, getWorkload } from "../workloads/index.ts";
 
 /** A run as JSON-serialisable data. Times are in milliseconds since the start of the history. */
 export interface RunRecord
@@ -151,7 +151,7 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
   const { settings = [], repeat, challenge, reason } = run;
   const { nodes, concurrency, isDurable } = run.judgedWith;
   const { workload = "broadcast" } = checked.verdict ?? run.judgedWith;
-  const isSetWorkload = WORKLOADS[workload].adds !== undefined;
+  const isSetWorkload = getWorkload(workload).adds !== undefined;
   const verdict = run.end === "complete" ? checked.verdict : undefined;
   const remarks = run.remarks ?? (reason === undefined ? [] : [reason]);
   const first = history.find(isClientOperation);

@@ -20,7 +20,7 @@ import {
 import { describeOverwrite } from "../history/overwrites.ts";
 import { describeException } from "../run/logged-exceptions.ts";
 import { type Outcome } from "../run/run-test.ts";
-import { WORKLOADS } from "../workloads/index.ts";
+import { getWorkload } from "../workloads/index.ts";
 import { describeUnresponsiveNodes } from "./final-reads.ts";
 import { formatError, operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
@@ -262,7 +262,7 @@ function listReasons(verdict: Verdict): Reason[] {
   if (workloadVerdict.validity === false && sentNoServerMessages(verdict)) {
     reasons.push({ text: NO_SERVER_MESSAGES });
   }
-  if (workloadVerdict.validity === false && WORKLOADS[verdict.workload].hasBlindWrites !== true) {
+  if (workloadVerdict.validity === false && getWorkload(verdict.workload).accumulates) {
     reasons.push(
       ...overwrites.map((overwrite) => ({ text: describeOverwrite(overwrite), overwrite })),
     );
@@ -335,7 +335,7 @@ function describeFinalReads({ unresponsiveNodes, unreadNodes }: Verdict): string
 
 /** True if the workload needs the nodes to communicate and they never did. */
 function sentNoServerMessages({ workload, nodes = [], net }: Verdict): boolean {
-  return WORKLOADS[workload].isLocal !== true && nodes.length > 1 && net?.servers.messages === 0;
+  return getWorkload(workload).isLocal !== true && nodes.length > 1 && net?.servers.messages === 0;
 }
 
 /** Example: "missing from the final reads: 7 on n1; 8–9 on n2, n3". */

@@ -18,7 +18,7 @@ import { type Overwrite } from "../history/overwrites.ts";
 import { type Pace } from "../run/pace.ts";
 import { type FaultCounts } from "../run/network.ts";
 import { type CasCount } from "../run/services.ts";
-import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
+import { getWorkload, type WorkloadName } from "../workloads/index.ts";
 import { pairCalls, inferConcurrency, type Call } from "../history/calls.ts";
 import {
   totalErrorCount,
@@ -115,7 +115,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   const calls = pairCalls(history, nodes, concurrency);
   const stats = checkStats(calls);
   const availability = checkAvailability(stats, options.availability);
-  const workloadVerdict = WORKLOADS[workload].check({ ...options, concurrency, calls, history });
+  const workloadVerdict = getWorkload(workload).check({ ...options, concurrency, calls, history });
   const maelstromWorkloadValidity =
     workloadVerdict.maelstromCrash === undefined
       ? (workloadVerdict.maelstromValidity ?? workloadVerdict.validity)

@@ -21,6 +21,8 @@ import {
 } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
+import { type Failure, type FailureContext } from "./failure.ts";
+import { describeReadOrUpdate } from "./requests.ts";
 import { oncePerWorker, request, type Workload } from "./workload.ts";
 
 /** Deltas range from −5 to 4. */
@@ -62,7 +64,16 @@ function counter(minDelta: number): Workload {
       if (type === "add" && Number.isSafeInteger(delta)) return add(Number(delta));
       return type === READ.f ? READ : undefined;
     },
+    accumulates: true,
+    counts: { f: "add", key: "delta", readKey: "value" },
+    requests: {
+      toBody: (type, delta) => (type === "read" ? { type } : { type, delta }),
+      roles: { read: "read" },
+      samples: { write: (index) => ({ type: "add", delta: index + 1 }) },
+      describe: describeReadOrUpdate,
+    },
     check: checkCounter,
+    failures: counterFailures,
   };
 }
 
@@ -208,4 +219,32 @@ function describeWrongRead(
     : [...addsByNode].find(([, adds]) => contains(acceptable, read + acknowledgedSum(adds)))?.[0];
   const hint = missingFrom === undefined ? "" : `, as if the adds at ${missingFrom} were missing`;
   return `${observed} (${distance})${hint}`;
+}
+
+/**
+ * Returns one failure for each wrong final read of a counter. A total above the sum of all positive
+ * deltas is a safety violation. Any other wrong total counts as "missing", because the counter
+ * might still converge.
+ */
+function counterFailures({ reasons }: WorkloadVerdict, { calls }: FailureContext): Failure[] {
+  const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
+  const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
+  const highest = sumDeltas(adds.filter((add) => Number(add.invocation.value) > 0));
+  const indeterminate = adds.filter(({ type }) => type === "info").length;
+  const margin =
+    indeterminate > 0 ? ` plus any of ${pluralize(indeterminate, "indeterminate add")}` : "";
+  const wrongReads = new Set(reasons.flatMap((reason) => reason.calls ?? []));
+  return [...wrongReads]
+    .filter(({ completion }) => completion.isFinal)
+    .map(({ node, completion }): Failure => {
+      const text = `${formatNode(node)} read ${formatValue(completion.value)}, expected ${expected}${margin}`;
+      const details = { text, node: formatNode(node), value: expected, invokedMs: [] };
+      return Number(completion.value) > highest
+        ? { kind: "safety", type: "overcount", title: "counter too high", ...details }
+        : { kind: "missing", type: "wrong-total", title: "wrong total", ...details };
+    });
+}
+
+function sumDeltas(adds: readonly Call[]): number {
+  return adds.reduce((sum, { invocation }) => sum + Number(invocation.value), 0);
 }

@@ -13,6 +13,7 @@ import { type Call } from "../history/calls.ts";
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { pluralize } from "../history/text.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
+import { safetyFailure } from "./failure.ts";
 import { request, type Workload } from "./workload.ts";
 
 /** The number of distinct strings that clients send. */
@@ -22,7 +23,13 @@ export const ECHO: Workload = {
   initialScenario: '100ms ask n0 {"type":"echo","echo":"Hello"}',
   operations: ["echo"],
   isLocal: true,
+  accumulates: true,
+  requests: {
+    toBody: (type, echo) => ({ type, echo }),
+    samples: { write: (index) => ({ type: "echo", echo: `Please echo ${index + 1}` }) },
+  },
   check: checkEcho,
+  failures: (verdict) => [safetyFailure(verdict, "wrong-reply", "wrong reply")],
   picksRandomWorker: true,
   makeGenerator: (random) => ({
     next: () => echoRequest(`Please echo ${random.below(PAYLOAD_COUNT)}`),

@@ -1,4 +1,4 @@
-/** The workload registry. To add a workload, list it in WORKLOAD_NAMES and WORKLOADS. */
+/** The workload registry. To add a built-in workload, list it in BUILT_IN. */
 
 import { HistoryError, isClientOperation, type Operation } from "../history/history.ts";
 import { G_COUNTER, PN_COUNTER } from "./counters.ts";
@@ -10,42 +10,76 @@ import { TXN_LIST_APPEND, TXN_RW_REGISTER } from "./txn.ts";
 import { UNIQUE_IDS } from "./unique-ids.ts";
 import { type Workload } from "./workload.ts";
 
-export const WORKLOAD_NAMES = [
-  "broadcast",
-  "g-set",
-  "echo",
-  "unique-ids",
-  "g-counter",
-  "pn-counter",
-  "lin-kv",
-  "kafka",
-  "txn-list-append",
-  "txn-rw-register",
-] as const;
-export type WorkloadName = (typeof WORKLOAD_NAMES)[number];
-
-export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = {
-  broadcast: BROADCAST,
-  "g-set": G_SET,
-  echo: ECHO,
-  "unique-ids": UNIQUE_IDS,
-  "g-counter": G_COUNTER,
-  "pn-counter": PN_COUNTER,
-  "lin-kv": LIN_KV,
-  kafka: KAFKA,
-  "txn-list-append": TXN_LIST_APPEND,
-  "txn-rw-register": TXN_RW_REGISTER,
+/**
+ * If a history matches several workloads, `inferWorkload` prefers the earlier one. The casts are
+ * required by `isolatedDeclarations`.
+ */
+const BUILT_IN = {
+  broadcast: BROADCAST as Workload,
+  "g-set": G_SET as Workload,
+  echo: ECHO as Workload,
+  "unique-ids": UNIQUE_IDS as Workload,
+  "g-counter": G_COUNTER as Workload,
+  "pn-counter": PN_COUNTER as Workload,
+  "lin-kv": LIN_KV as Workload,
+  kafka: KAFKA as Workload,
+  "txn-list-append": TXN_LIST_APPEND as Workload,
+  "txn-rw-register": TXN_RW_REGISTER as Workload,
 };
 
-/** The names of the operations that add a value to a set, across all workloads. */
+/**
+ * The type lists only the built-in names, because users' code depends on that. Any other name gets
+ * this type from `registerWorkload`.
+ */
+export type WorkloadName = keyof typeof BUILT_IN;
+
+/** The built-in and registered workloads. Use `getWorkload` to look one up. */
+export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = { ...BUILT_IN };
+
+/** The names of the built-in workloads. */
+export const WORKLOAD_NAMES: readonly WorkloadName[] = Object.keys(BUILT_IN).filter(isWorkloadName);
+
+/** Throws if no workload has this name. */
+export function getWorkload(name: string): Workload {
+  return WORKLOADS[toWorkloadName(name)];
+}
+
+/**
+ * Adds a workload to this process's registry, and returns its name for use in `TestOptions`. Throws
+ * if another workload has the name, or if it is not fit to name a directory in the store.
+ */
+export function registerWorkload(name: string, workload: Workload): WorkloadName {
+  if (!/^[a-z\d][\w-]*$/iu.test(name)) {
+    throw new Error(
+      `Invalid workload name ${JSON.stringify(name)}. Use letters, digits, - and _, and start with a letter or digit`,
+    );
+  }
+  if (isWorkloadName(name) && WORKLOADS[name] !== workload) {
+    throw new Error(`There is already a workload named ${name}`);
+  }
+  Object.assign(WORKLOADS, { [name]: workload });
+  return toWorkloadName(name);
+}
+
+function isWorkloadName(name: string): name is WorkloadName {
+  return Object.hasOwn(WORKLOADS, name);
+}
+
+function toWorkloadName(name: string): WorkloadName {
+  if (!isWorkloadName(name)) throw new Error(`Unknown workload: ${name}`);
+  return name;
+}
+
+/** The names of the operations that add a value to a set, across the built-in workloads. */
 export const ADD_OPERATIONS: ReadonlySet<string> = new Set(
-  Object.values(WORKLOADS).flatMap(({ adds }) => adds?.f ?? []),
+  Object.values(BUILT_IN).flatMap(({ adds }) => adds?.f ?? []),
 );
 
 /**
  * Infers the workload of a stored history from its operations and their values. `directory` is the
  * name of the run's parent directory in the store. If several workloads match, the one named
  * `directory` is preferred. A history with no client operations is treated as a broadcast history.
+ * A workload that is not built in is considered only if it is `requested`.
  * Throws a HistoryError if the operations match no workload, or do not match the `requested` one.
  */
 export function inferWorkload(
@@ -56,15 +90,17 @@ export function inferWorkload(
   const clientOps = operations.filter(isClientOperation);
   const kinds = new Set(clientOps.map(({ f }) => f));
   const names = requested === undefined ? WORKLOAD_NAMES : [requested];
-  const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
+  const candidates = names.filter((name) =>
+    kinds.isSubsetOf(new Set(getWorkload(name).operations)),
+  );
   const matches = candidates.filter((name) =>
-    clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),
+    clientOps.every((op) => getWorkload(name).accepts?.(op) ?? true),
   );
   // If no candidate accepts the operations' values, use the first candidate anyway. Its checker
   // will report the malformed value.
   const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
   if (found !== undefined) return found;
-  const expected = names.map((name) => `${name} (${formatKeywords(WORKLOADS[name].operations)})`);
+  const expected = names.map((name) => `${name} (${formatKeywords(getWorkload(name).operations)})`);
   throw new HistoryError(
     `its operations (${formatKeywords(kinds)}) do not match ${expected.join(", ")}`,
   );

@@ -6,8 +6,18 @@
 
 import { isObject } from "../../node/json.ts";
 import { INTEGER, type PayloadType, RequestError } from "../run/clients.ts";
-import { type Edn, type EdnEntry, EdnMap, fromJson, Keyword } from "../history/edn.ts";
+import { type Call } from "../history/calls.ts";
+import {
+  type Edn,
+  type EdnEntry,
+  EdnMap,
+  fromJson,
+  getItems,
+  isVector,
+  Keyword,
+} from "../history/edn.ts";
 import { type Random } from "../run/random.ts";
+import { type WorkloadVerdict } from "../checkers/checker.ts";
 import { checkKafka } from "../checkers/kafka/kafka-checker.ts";
 import { maxOffset, type Offset } from "../checkers/kafka/log.ts";
 import {
@@ -17,7 +27,15 @@ import {
   type KeyOptions,
   type ScriptableGenerator,
 } from "../run/runnable-workload.ts";
+import {
+  hasTimedOut,
+  provenAnomalies,
+  safetyFailure,
+  type Failure,
+  type FailureContext,
+} from "./failure.ts";
 import { type MicroOp, makeMicroOpGenerator } from "./micro-operations.ts";
+import { asArray, describeRequest, show, type Requests } from "./requests.ts";
 import { request, type Workload } from "./workload.ts";
 
 /** Mean time between crashes of a single client. */
@@ -38,6 +56,34 @@ const CRASH: Invocation = {
   perform: () => Promise.reject(new RequestError("crash")),
 };
 
+const REQUESTS: Requests = {
+  toBody(type, value) {
+    if (type === "assign") return { type, keys: value };
+    const [, key, msg] = asArray(asArray(value)[0]);
+    return type === "send" ? { type, key, msg } : { type };
+  },
+  roles: { poll: "poll", crash: "local" },
+  messageTypes: { assign: ["list_committed_offsets"], poll: ["poll", "commit_offsets"] },
+  // A client polls only the keys that have been assigned to it.
+  beforeFirstPoll(script) {
+    const sentKeys = new Set(script.flatMap(({ key }) => key ?? []));
+    return { type: "assign", keys: sentKeys.size > 0 ? [...sentKeys] : ["0"] };
+  },
+  keys: {
+    of: (body) => [...("key" in body ? [body["key"]] : []), ...asArray(body["keys"])],
+    restrict: (body, isKept) =>
+      "keys" in body ? { ...body, keys: asArray(body["keys"]).filter(isKept) } : body,
+  },
+  samples: { write: (index) => ({ type: "send", key: "0", msg: index + 1 }) },
+  describe(body, result) {
+    const [, polled, sent] = asArray(asArray(result)[0]);
+    if (body["type"] !== "send")
+      return describeRequest(body, body["type"] === "poll" ? polled : undefined);
+    const request = `send ${show(body["key"])} ← ${show(body["msg"])}`;
+    return result === undefined ? request : `${request} → offset ${show(asArray(sent)[0])}`;
+  },
+};
+
 export const KAFKA: Workload = {
   example: "log.ts",
   initialScenario:
@@ -49,7 +95,12 @@ export const KAFKA: Workload = {
     if (type !== "poll" || !OFFSETS.includes(offsets)) return undefined;
     return poll((sendRequest) => new KafkaClient(parseOffsets(offsets)).poll(sendRequest));
   },
+  accumulates: true,
+  hasKeyPool: true,
+  requests: REQUESTS,
   check: checkKafka,
+  failures: kafkaFailures,
+  isDueToSlowness: ({ type }, calls) => type === "unseen" && wasStillPolling(calls),
 };
 
 /** A worker's progress through the final phase. */
@@ -299,4 +350,67 @@ function offsetsToJson(offsets: ReadonlyMap<string, Offset>): { readonly [key: s
       typeof offset === "bigint" ? JSON.rawJSON(`${offset}`) : offset,
     ]),
   );
+}
+
+const ANOMALY_TITLES: Readonly<Record<string, string>> = {
+  duplicate: "duplicated message",
+  "lost-write": "lost message",
+  unseen: "message never polled",
+  phantom: "phantom message",
+};
+
+function kafkaFailures(verdict: WorkloadVerdict, { calls }: FailureContext): Failure[] {
+  return provenAnomalies(verdict, "error-types")
+    .filter((type) => type !== "unseen" || hasUnseenSend(verdict, calls))
+    .map((type): Failure => {
+      const failure = safetyFailure(
+        verdict,
+        type,
+        ANOMALY_TITLES[type] ?? type.replaceAll("-", " "),
+      );
+      return type === "unseen" ? { ...failure, kind: "missing" } : failure;
+    });
+}
+
+/**
+ * True if a send was acknowledged on one of the keys that have unseen (never polled) messages. This
+ * needs checking because Jepsen can report a message as unseen even though its send was never
+ * acknowledged.
+ */
+function hasUnseenSend(verdict: WorkloadVerdict, calls: readonly Call[]): boolean {
+  const unseenKeys = verdict.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
+  return calls.some(({ type, invocation: { f, value } }) => {
+    const [send = null] = getItems(value) ?? [];
+    return (
+      f === "send" && type === "ok" && unseenKeys.some(([key]) => isVector(send) && key === send[1])
+    );
+  });
+}
+
+/** A poll that completed within this time of the last one is near the end of the final phase. */
+const RECENT_POLL_MS = 5000;
+
+/**
+ * True if any final poll timed out, or if the polls were still returning messages near the end of
+ * the final phase. That phase has a time limit, so it can end before a slow node has returned every
+ * message.
+ */
+function wasStillPolling(calls: readonly Call[]): boolean {
+  const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
+  const last = polls.at(-1);
+  if (last === undefined) return false;
+  const recentNs = last.completion.timeNs - RECENT_POLL_MS * 1e6;
+  return polls.some(
+    (call) => hasTimedOut(call) || (call.completion.timeNs > recentNs && hasMessages(call)),
+  );
+}
+
+/**
+ * True if a poll returned any messages. The value of a completed poll has the form
+ * `[[:poll {key [[offset message] …]}]]`.
+ */
+function hasMessages({ completion }: Call): boolean {
+  const [step = null] = getItems(completion.value) ?? [];
+  const [, messages] = getItems(step) ?? [];
+  return messages instanceof EdnMap && messages.entries.some(([, list]) => getItems(list)?.length);
 }

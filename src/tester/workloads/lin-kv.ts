@@ -41,6 +41,14 @@ import {
   type Invocation,
   type OperationOptions,
 } from "../run/runnable-workload.ts";
+import { safetyFailure } from "./failure.ts";
+import {
+  asArray,
+  describeKeyRequest,
+  describeReadOrUpdate,
+  withResult,
+  type Requests,
+} from "./requests.ts";
 import { request, type Workload } from "./workload.ts";
 
 /** Register values range from 0 to 4. */
@@ -52,6 +60,35 @@ const WORKERS_PER_NODE = 2;
 const MIN_TIMEOUT_MS = 1000;
 const LATENCIES_PER_TIMEOUT = 10;
 
+const REQUESTS: Requests = {
+  toBody(type, pair) {
+    const [key = null, value = null] = asArray(pair);
+    if (type === "read") return { type, key };
+    const [from = null, to = null] = asArray(value);
+    return type === "cas" ? { type, key, from, to } : { type, key, value };
+  },
+  roles: { read: "read" },
+  keys: { of: (body) => ("key" in body ? [body["key"]] : []) },
+  samples: {
+    write: (index) => ({ type: "write", key: 0, value: index + 1 }),
+    read: { type: "read", key: 0 },
+    controls(bodies, key) {
+      const has = (type: string): boolean => bodies.some((body) => body["type"] === type);
+      if (has("write") && !has("cas")) return [];
+      return [
+        { type: "write", key, value: 1 },
+        { type: "cas", key, from: 1, to: 2 },
+        { type: "read", key },
+      ];
+    },
+  },
+  describe(body, result) {
+    if (!("key" in body)) return describeReadOrUpdate(body, result);
+    const [, value] = body["type"] === "read" ? asArray(result) : [];
+    return withResult(describeKeyRequest(body), value);
+  },
+};
+
 export const LIN_KV: Workload = {
   example: "lin-kv-proxy.ts",
   initialScenario:
@@ -60,7 +97,7 @@ export const LIN_KV: Workload = {
   accepts: ({ value }) => isPair(value),
   workersPerNode: WORKERS_PER_NODE,
   reusesClients: true,
-  hasBlindWrites: true,
+  mayElectLeader: true,
   timeoutMs: (latencyMs) => Math.max(MIN_TIMEOUT_MS, LATENCIES_PER_TIMEOUT * latencyMs),
   makeGenerator,
   invocationFor({ type, key = null, value = null, from = null, to = null }) {
@@ -68,7 +105,9 @@ export const LIN_KV: Workload = {
     if (type === "write") return write(key, value);
     return type === "cas" ? cas(key, from, to) : undefined;
   },
+  requests: REQUESTS,
   check: checkLinKv,
+  failures: (verdict) => [safetyFailure(verdict, "nonlinearizable", "not linearizable")],
 };
 
 interface Group {

@@ -3,7 +3,7 @@
 import { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "../run/faults/groups.ts";
 import { formatStep, parseScenario, ScenarioError } from "../run/faults/scenario.ts";
 import { type RunOptions } from "../run/options.ts";
-import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./index.ts";
+import { getWorkload, type WorkloadName } from "./index.ts";
 
 /** The node names for `--node-count`: n0, n1, … */
 export function nodeNames(count: number): readonly string[] {
@@ -69,19 +69,18 @@ export function completeOptions(overrides: Partial<TestOptions>): TestOptions {
     console.warn('The hiccups option has no effect. Use faults: ["pause"] instead.');
   }
   const { workload = DEFAULT_OPTIONS.workload, nodes = DEFAULT_NODES } = overrides;
-  if (!WORKLOAD_NAMES.includes(workload)) throw new Error(`Unknown workload: ${workload}`);
   return { ...DEFAULT_OPTIONS, concurrency: minConcurrency(workload, nodes), ...overrides };
 }
 
 /** One worker per node, unless the workload needs more. */
 function minConcurrency(workload: WorkloadName, nodes: readonly string[]): number {
-  return (WORKLOADS[workload].workersPerNode ?? 1) * nodes.length;
+  return (getWorkload(workload).workersPerNode ?? 1) * nodes.length;
 }
 
 /** Throws if the options are out of range or inconsistent with each other. */
 export function checkOptions(options: TestOptions): void {
   const { workload, nodes, concurrency, nemesisIntervalSeconds } = options;
-  const { workersPerNode } = WORKLOADS[workload];
+  const { workersPerNode } = getWorkload(workload);
   if (nodes.length === 0) throw new Error("A test needs at least one node");
   if (!(concurrency >= 1)) throw new Error(`Concurrency must be at least 1, got ${concurrency}`);
   if (!(nemesisIntervalSeconds > 0)) {
@@ -104,7 +103,7 @@ function checkScenario({ scenario, nodes, timeLimitSeconds, workload }: TestOpti
     if (!(step.atMs >= 0 && step.atMs <= timeLimitSeconds * 1000)) {
       throw new ScenarioError(`${label} is outside the time limit of ${timeLimitSeconds} s`);
     }
-    if (step.action === "broadcast" && WORKLOADS[workload].adds === undefined) {
+    if (step.action === "broadcast" && getWorkload(workload).adds === undefined) {
       throw new ScenarioError(`${label}: the ${workload} workload has no broadcast operation`);
     }
   }

@@ -5,9 +5,12 @@
 
 import { fromJson, isVector, Keyword, type Edn } from "../history/edn.ts";
 import { type PayloadType } from "../run/clients.ts";
+import { type PacketContent } from "../run/network.ts";
 import { checkTransactions } from "../checkers/txn/txn-checker.ts";
 import { makeMicroOpGenerator } from "./micro-operations.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
+import { provenAnomalies, safetyFailure } from "./failure.ts";
+import { asArray, describeRequest, show, type Requests } from "./requests.ts";
 import { request, type Workload } from "./workload.ts";
 
 /**
@@ -59,7 +62,9 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
   const functionNames: ReadonlySet<Edn | undefined> = new Set([Keyword.of("r"), Keyword.of(write)]);
   return {
     example,
-    hasBlindWrites: write === "w",
+    accumulates: write === "append",
+    hasKeyPool: true,
+    hasTransactions: true,
     initialScenario: `100ms ask n0 {"type":"txn","txn":[["${write}",1,7]]}; 600ms ask LAST {"type":"txn","txn":[["r",1,null]]}`,
     operations: ["txn"],
     accepts: ({ value }) =>
@@ -79,11 +84,74 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
     },
     invocationFor: ({ txn }) =>
       Array.isArray(txn) && kind.includes(txn) ? txnRequest(txn) : undefined,
+    requests: transactionRequests(write),
     check: (input) => checkTransactions(write, input),
+    failures: (verdict) =>
+      provenAnomalies(verdict, "anomaly-types").map((type) =>
+        safetyFailure(verdict, type, `${type} anomaly`),
+      ),
   };
 }
 
 /** Converts `["r", 3, [1, 2]]` to the history's `[:r 3 [1 2]]`. */
 function toMicroOperation([f, key, value]: readonly unknown[]): Edn {
   return [Keyword.of(`${f}`), fromJson(key), fromJson(value)];
+}
+
+function transactionRequests(write: keyof typeof REPLY_FORMATS): Requests {
+  return {
+    toBody: (type, steps) => ({ type, txn: steps }),
+    keys: {
+      of: (body) => microOperations(body).map(([, key]) => key),
+      restrict: (body, isKept) => ({
+        ...body,
+        txn: microOperations(body).filter(([, key]) => isKept(key)),
+      }),
+    },
+    stepsField: "txn",
+    samples: {
+      write: (index) => transaction(["r", 0, null], [write, 0, index + 1]),
+      batch: transaction([write, 0, 1], [write, 0, 2]),
+      read: transaction(["r", 0, null]),
+      controls: (bodies, key) =>
+        hasReadOfAnotherWrite(bodies)
+          ? []
+          : [transaction([write, key, 1]), transaction(["r", key, null])],
+    },
+    describe: describeTransaction,
+  };
+}
+
+function transaction(...steps: readonly unknown[]): PacketContent {
+  return { type: "txn", txn: steps };
+}
+
+/** The `[f, key, value]` steps of a request. */
+function microOperations({ txn }: PacketContent): readonly (readonly unknown[])[] {
+  return asArray(txn).map(asArray);
+}
+
+/**
+ * True if one transaction reads a key that another transaction writes. Such a pair always creates a
+ * dependency.
+ */
+function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
+  const steps = bodies.flatMap((body, txn) =>
+    microOperations(body).map(([f, key]) => ({ txn, f, key })),
+  );
+  const writes = steps.filter(({ f }) => f !== "r");
+  return steps.some(
+    ({ txn, f, key }) =>
+      f === "r" && writes.some((write) => write.key === key && write.txn !== txn),
+  );
+}
+
+function describeTransaction(body: PacketContent, result: unknown): string {
+  if (body["type"] !== "txn") return describeRequest(body);
+  const steps = microOperations(result === undefined ? body : { txn: result });
+  const texts = steps.map(([f, key, value]) => {
+    if (f !== "r") return `${f} ${show(key)} ${f === "w" ? "=" : "←"} ${show(value)}`;
+    return result === undefined ? `r ${show(key)}` : `r ${show(key)} → ${show(value)}`;
+  });
+  return `txn [${texts.join(", ")}]`;
 }

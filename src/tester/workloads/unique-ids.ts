@@ -14,6 +14,7 @@ import {
 import { type Call, formatNode, formatCallTimes } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
+import { safetyFailure } from "./failure.ts";
 import { request, type Workload } from "./workload.ts";
 
 const GENERATE: Invocation = request({
@@ -31,7 +32,10 @@ export const UNIQUE_IDS: Workload = {
   reusesClients: true,
   makeGenerator: () => ({ next: () => GENERATE }),
   invocationFor: ({ type }) => (type === GENERATE.f ? GENERATE : undefined),
+  accumulates: true,
+  requests: { toBody: (type) => ({ type }), samples: { write: () => ({ type: "generate" }) } },
   check: checkUniqueIds,
+  failures: (verdict) => [safetyFailure(verdict, "duplicate-id", "duplicate ID")],
 };
 
 /** An ID that was returned more than once. */

@@ -4,6 +4,7 @@
  * larger checkers are in ../checkers.
  */
 
+import { type Call } from "../history/calls.ts";
 import { fromJson, type Edn } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { type ReplySchema } from "../run/clients.ts";
@@ -15,6 +16,8 @@ import {
   type RunnableWorkload,
 } from "../run/runnable-workload.ts";
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
+import { type Failure, type FailureContext } from "./failure.ts";
+import { type Requests } from "./requests.ts";
 
 export interface Workload extends RunnableWorkload {
   /** The `:f` values that appear in this workload's histories. */
@@ -34,18 +37,36 @@ export interface Workload extends RunnableWorkload {
   /** True if nodes can pass the test without communicating with each other. */
   readonly isLocal?: boolean;
   /**
-   * True if clients write without reading first. If a test fails, eddy normally reports values that
-   * nodes overwrote in a key-value service as a possible cause. With blind writes, such overwrites
-   * are expected, so eddy does not report them.
+   * True if no operation replaces the effect of an earlier one. Only then can a value that a node
+   * overwrote in a key-value service be reported as the cause of a failure.
    */
-  readonly hasBlindWrites?: boolean;
+  readonly accumulates?: boolean;
+  /**
+   * For counters. `f` is the type of the request that adds, `key` is the field that holds its
+   * delta, and `readKey` is the field that holds the total in a read's reply.
+   */
+  readonly counts?: { readonly f: string; readonly key: string; readonly readKey: string };
+  /** True if correct nodes may leave requests unanswered while they elect a leader. */
+  readonly mayElectLeader?: boolean;
+  /** True if the `keyCount` and `maxWritesPerKey` options apply. */
+  readonly hasKeyPool?: boolean;
+  /** True if the `maxTxnLength` and `consistencyModels` options apply. */
+  readonly hasTransactions?: boolean;
   /**
    * The default number of workers per node. If this field is set, the concurrency must be a
    * multiple of `workersPerNode` times the node count.
    */
   readonly workersPerNode?: number;
+  readonly requests: Requests;
   /** Checks a history. Throws a HistoryError if an operation is malformed. */
   check(input: WorkloadInput): WorkloadVerdict;
+  /**
+   * Classifies the bugs that a verdict proves, most informative first. It is called if the verdict
+   * is invalid or has `values`, since a set can lack a value and still be valid.
+   */
+  failures(verdict: WorkloadVerdict, context: FailureContext): readonly Failure[];
+  /** True if a correct but slow node could have caused this failure, which `failures` returned. */
+  isDueToSlowness?(failure: Failure, calls: readonly Call[]): boolean;
 }
 
 interface RequestOptions extends Pick<Invocation, "f" | "value" | "failsOn"> {

@@ -1,0 +1,65 @@
+/** The description of a failure, and helpers with which a workload classifies its own. */
+
+import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
+import { type Call } from "../history/calls.ts";
+import { getItems, Keyword, toJson, type Json } from "../history/edn.ts";
+
+export type FailureKind =
+  /** A reply that no correct node could have given. */
+  | "safety"
+  /** A node exited or violated the protocol. */
+  | "crash"
+  /** A node stopped replying. An overloaded machine can look the same. */
+  | "hang"
+  /** Fewer operations succeeded than `--availability` requires. */
+  | "availability"
+  /** The final reads lack an acknowledged write, which might still arrive if given more time. */
+  | "missing";
+
+/** A failure, as plain JSON data. */
+export interface Failure {
+  readonly kind: FailureKind;
+  /** The anomaly or violation, such as "G1c" or "early-exit". Undefined if it is not known. */
+  readonly type?: string | undefined;
+  /** A short noun phrase for headlines: "duplicate ID". */
+  readonly title: string;
+  /** The details: "n1 is missing value 0". May span several lines. */
+  readonly text: string;
+  /** The node at fault, if there is a single one. */
+  readonly node?: string | undefined;
+  /** The affected value of a set workload, or the total that a counter should have. */
+  readonly value?: Json;
+  /**
+   * The invocation times of the operations that show the failure. Times are measured from the start
+   * of the history. The list may be empty.
+   */
+  readonly invokedMs: readonly number[];
+}
+
+export type FailureContext = Pick<WorkloadInput, "calls" | "isDurable">;
+
+/** Builds a failure from the verdict's reason of this anomaly type, or else from its first reason. */
+export function safetyFailure({ reasons }: WorkloadVerdict, type: string, title: string): Failure {
+  const reason = reasons.find(({ anomalyType }) => anomalyType === type) ?? reasons[0];
+  const invokedMs = invocationTimes(reason?.calls ?? []);
+  return { kind: "safety", type, title, text: reason?.text ?? title, invokedMs };
+}
+
+const INCONCLUSIVE_ANOMALIES = new Set(["empty-transaction-graph", "cycle-search-timeout"]);
+
+/** The anomaly types listed under `key` in the verdict's EDN, except those that prove no bug. */
+export function provenAnomalies(verdict: WorkloadVerdict, key: string): string[] {
+  return (getItems(verdict.toEdn().get(key) ?? null) ?? [])
+    .map((keyword) => `${toJson(keyword)}`)
+    .filter((type) => !INCONCLUSIVE_ANOMALIES.has(type));
+}
+
+export function invocationTimes(calls: readonly Call[]): number[] {
+  return calls.map(({ invocation }) => Math.round(invocation.timeNs / 1e6));
+}
+
+const NET_TIMEOUT = Keyword.of("net-timeout");
+
+export function hasTimedOut({ completion }: Call): boolean {
+  return completion.error === NET_TIMEOUT;
+}
