@@ -3,11 +3,11 @@
  * is loaded only if there are arguments, so that a node starts faster.
  */
 
-import { serve } from "./cli/serve.ts";
+import { runStdioNode } from "./cli/stdio-node.ts";
 
 if (process.argv.length > 2) {
   const { main } = await import("./cli/main.ts");
   await main(process.argv.slice(2));
 } else {
-  await serve();
+  await runStdioNode();
 }

@@ -6,7 +6,7 @@ import { ExitCode, runInWorker } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";
 import { formatOptions } from "./options.ts";
 import { isScriptPath } from "./scripts.ts";
-import { serve } from "./serve.ts";
+import { runStdioNode } from "./stdio-node.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { wrap } from "./text.ts";
 import { UsageError } from "./option-values.ts";
@@ -37,7 +37,7 @@ export async function main(args: readonly string[]): Promise<never> {
     if (/^[^-]/u.test(name)) rejectCommand(name);
     const parsed = parseNodeArgs(args);
     if (parsed !== undefined && !parsed.isVersion) {
-      return await serve(parsed.node, parsed.logLevel, parsed.data);
+      return await runStdioNode(parsed.node, parsed.logLevel, parsed.data);
     }
     printOut(parsed === undefined ? formatHelp() : VERSION);
     process.exit(ExitCode.valid);

@@ -16,7 +16,7 @@ import {
   enable,
   type Option,
 } from "./options.ts";
-import { DEFAULT_LOG_LEVEL } from "./serve.ts";
+import { DEFAULT_LOG_LEVEL } from "./stdio-node.ts";
 import { integer, number, oneOf, anyString, UsageError } from "./option-values.ts";
 
 /** The limit on `--flush-ms`. A value of more than an hour is almost certainly a typo. */

@@ -21,7 +21,7 @@ For more, run: eddy --help
 `;
 
 /** Runs the built-in node until its input ends or the process receives a signal. */
-export async function serve(
+export async function runStdioNode(
   options: NodeOptions = NODE_DEFAULTS,
   logLevel: LogLevel = DEFAULT_LOG_LEVEL,
   data?: DataOptions,
