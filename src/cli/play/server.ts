@@ -7,6 +7,7 @@
 
 import { getErrorMessage } from "../../node/errors.ts";
 import { type ClockKind, type ServerUpdate } from "../../play/own-node.ts";
+import { isTrustedRequest, PAGE_HEADERS } from "../http.ts";
 
 /** Streams text to the browser. Does nothing once the browser has disconnected. */
 export type Send = (text: string) => void;
@@ -40,16 +41,6 @@ export interface PlayServer {
   /** Aborts the running job and resolves once everything has stopped. */
   close(): Promise<void>;
 }
-
-/**
- * These headers stop other sites from embedding the page in a frame. The page's own HTML cannot
- * forbid embedding, because browsers ignore `frame-ancestors` in a meta element.
- */
-const PAGE_HEADERS = {
-  "content-type": "text/html; charset=utf-8",
-  "content-security-policy": "frame-ancestors 'none'",
-  "x-frame-options": "DENY",
-};
 
 export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   const secret = crypto.randomUUID();
@@ -117,12 +108,9 @@ const FORBIDDEN_MESSAGE =
   "Open the URL that eddy play printed most recently; it changes on every start.\n";
 
 /** Returns the path after the secret, or undefined if the host, origin or secret is wrong. */
-function authorisedPath({ url, headers }: Request, secret: string): string | undefined {
-  const host = headers.get("host") ?? "";
-  const origin = headers.get("origin") ?? `http://${host}`;
-  const isLoopback = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/u.test(host);
-  const [, first, path, ...extra] = new URL(url).pathname.split("/");
-  const isAuthorised = isLoopback && origin === `http://${host}` && first === secret;
+function authorisedPath(request: Request, secret: string): string | undefined {
+  const [, first, path, ...extra] = new URL(request.url).pathname.split("/");
+  const isAuthorised = isTrustedRequest(request) && first === secret;
   return isAuthorised && extra.length === 0 ? path : undefined;
 }
 
