@@ -13,7 +13,7 @@ import { UsageError } from "./option-values.ts";
 /** Runs a command with the arguments that follow its name, and returns the exit code. */
 export type Command = (args: readonly string[]) => Promise<number>;
 
-type CommandName = "check" | "compare" | "fuzz" | "play" | "report" | "shrink" | "test";
+type CommandName = "check" | "compare" | "fuzz" | "play" | "report" | "serve" | "shrink" | "test";
 
 /** Builds a command that parses its options, handles `--help`, and reports any error from `run`. */
 export function makeCommand<Settings extends object>(

@@ -18,6 +18,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["fuzz", async (args) => (await import("./fuzz.ts")).fuzzCommand(args)],
   ["check", async (args) => (await import("./check.ts")).checkCommand(args)],
   ["report", async (args) => (await import("./report.ts")).reportCommand(args)],
+  ["serve", async (args) => (await import("./serve.ts")).serveCommand(args)],
   ["shrink", async (args) => (await import("./shrink.ts")).shrinkCommand(args)],
   ["play", async (args) => (await import("./play.ts")).playCommand(args)],
   ["compare", async (args) => (await import("./compare.ts")).compareCommand(args)],
@@ -60,11 +61,6 @@ function mayRunUserCode(testArgs: readonly string[]): boolean {
 
 /** Maelstrom commands that eddy lacks, each with the closest alternative. */
 const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
-  [
-    "serve",
-    "open a run's report.html instead. Results are plain files in store/, and store/latest " +
-      "links to the most recent run",
-  ],
   ["analyze", "use eddy check store/latest, or run eddy check on a history.edn from Maelstrom"],
   [
     "demo",
@@ -93,6 +89,7 @@ usage: eddy [options]     run the built-in node on stdin and stdout
        eddy fuzz          search many short runs for a bug in your node
        eddy check FILE    check a recorded history
        eddy report DIR    write an HTML report for a recorded run
+       eddy serve         list the recorded runs in the browser
        eddy shrink        reduce a failing run to a minimal one
        eddy play          explore your node, or eddy's, in the browser
        eddy compare       compare the broadcast strategies

@@ -22,6 +22,7 @@ export { checkTracing, runTraced, TracerLimit } from "./tracing.ts";
 export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
 export { makeJournal, type EventJournal } from "./store/journal.ts";
 export { formatResults, type Results } from "./store/results.ts";
+export { listRuns, readRunOverview, type RunDirectory } from "./store/run-list.ts";
 export {
   HISTORY_FORMATS,
   historySizeWarnings,

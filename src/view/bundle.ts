@@ -20,6 +20,13 @@ export function reportBundle(): Bundle {
   };
 }
 
+export function listingBundle(): Bundle {
+  return {
+    script: bundleScript("page/listing-script.ts", "--minify"),
+    style: bundleStyles("page/style.css", "page/listing.css"),
+  };
+}
+
 interface PlayBundle extends Bundle {
   readonly worker: string;
   /** Source code of each strategy by name, for display. */

@@ -2,10 +2,10 @@ import { expect, test } from "bun:test";
 import { description } from "../../package.json";
 import { runEddy, runCommand as run } from "../support/process.ts";
 
-test.each(["check", "compare", "fuzz", "play", "report", "shrink", "test"] as const)(
+test.each(["check", "compare", "fuzz", "play", "report", "serve", "shrink", "test"])(
   "%s --help prints usage within 80 columns",
   async (name) => {
-    const { exitCode, output, errors } = await run(name, "--help");
+    const { exitCode, stdout: output, stderr: errors } = await runEddy("", [name, "--help"]);
     expect(exitCode).toBe(0);
     expect(errors).toBe("");
     expect(output).toStartWith(`usage: eddy ${name} [options]`);

@@ -217,10 +217,6 @@ test("rejects an invalid command line with a message and exit code 64", async ()
     [["--speed"], "unknown option --speed"],
     [["nonsense"], "eddy: unknown command nonsense"],
     [
-      ["serve", "-p", "80"],
-      "eddy: serve is a Maelstrom command that eddy does not have; open a run's report.html",
-    ],
-    [
       ["analyze"],
       "eddy: analyze is a Maelstrom command that eddy does not have; use eddy check store/latest",
     ],

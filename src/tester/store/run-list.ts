@@ -1,0 +1,126 @@
+/** Lists the runs in a store and their recorded verdicts, without reading any history. */
+
+import { readdirSync, statSync, type Dirent } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
+import { type Validity } from "../checkers/validity.ts";
+import { type RunMetadata } from "../verdict/checked-run.ts";
+import { summaryWithoutVerdict } from "../verdict/summary.ts";
+import { WORKLOAD_NAMES } from "../workloads/index.ts";
+import { readRunMetadata } from "./run-reader.ts";
+import { UnreadableFile } from "./text-file.ts";
+
+export interface RunDirectory {
+  /** The components of the directory's path, relative to the store. */
+  readonly segments: readonly string[];
+  readonly startMs: number;
+  readonly hasReport: boolean;
+}
+
+export interface RunOverview {
+  readonly workload: string | undefined;
+  /** "none" if the run ended without a verdict. */
+  readonly status: Validity | "none" | "running" | "unreadable";
+  /** What went wrong apart from the verdict, such as a crashed node. */
+  readonly problem?: string | undefined;
+  readonly challenge?: string | undefined;
+  /** The command that reruns the test. */
+  readonly repeat?: string | undefined;
+}
+
+const RUN_FILE = /^(?:history\.edn|run\.json|jepsen\.log|journal\.jsonl|results\.edn)/u;
+const METADATA_FILE = /^(?:run\.json|jepsen\.log|results\.)/u;
+const TIMESTAMP = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)([\d.]+(?:Z|[+-]\d{4}))$/u;
+
+/** Runs are stored in `<workload>/<time>`. */
+const MAX_DEPTH = 2;
+
+/**
+ * Returns the store's runs, newest first. Symbolic links are not followed. In a copied store,
+ * `latest` and `current` may be copies of a run, so they count only if there is no other run.
+ */
+export function listRuns(store: string): readonly RunDirectory[] {
+  const runs = findRuns(store, []).toSorted((a, b) => b.startMs - a.startMs);
+  const originals = runs.filter(
+    ({ segments }) => !segments.includes("latest") && !segments.includes("current"),
+  );
+  return originals.length > 0 ? originals : runs;
+}
+
+/** Reads what a run recorded about itself. Damage is reported in the result, not thrown. */
+export function readRunOverview(directory: string): RunOverview {
+  const workload = workloadFromPath(resolve(directory));
+  try {
+    // A symbolic link could lead out of the store, and reading a pipe could block forever.
+    const special = readdirSync(directory, { withFileTypes: true }).find(
+      (entry) => METADATA_FILE.test(entry.name) && !entry.isFile(),
+    );
+    if (special !== undefined) throw new UnreadableFile(`${special.name} is not a regular file`);
+    const run = readRunMetadata(directory);
+    const { judgedWith, challenge, repeat } = run;
+    return { workload: judgedWith.workload ?? workload, ...statusOf(run), challenge, repeat };
+  } catch (error) {
+    return { workload, status: "unreadable", problem: getErrorMessage(error) };
+  }
+}
+
+function findRuns(store: string, segments: readonly string[]): readonly RunDirectory[] {
+  const directory = join(store, ...segments);
+  const entries = readEntries(directory);
+  const hasFile = (matches: (name: string) => boolean): boolean =>
+    entries.some((entry) => entry.isFile() && matches(entry.name));
+  const own = TIMESTAMP.test(basename(directory)) || hasFile((name) => RUN_FILE.test(name));
+  // A run file that has strayed into the store or a workload's directory must not hide their runs.
+  const holdsRuns = entries.some(({ name }) => name === "latest" || TIMESTAMP.test(name));
+  if (own && !holdsRuns) {
+    const hasReport = hasFile((name) => name === "report.html");
+    return [{ segments, startMs: startTimeMs(directory), hasReport }];
+  }
+  if (segments.length === MAX_DEPTH) return [];
+  return entries
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => findRuns(store, [...segments, name]));
+}
+
+/** A directory that is missing or inaccessible counts as empty. */
+function readEntries(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch (error) {
+    if (getErrorCode(error) === undefined) throw error;
+    return [];
+  }
+}
+
+/** Falls back to the modification time if the directory was renamed. */
+function startTimeMs(directory: string): number {
+  const name = basename(directory);
+  const timeMs = TIMESTAMP.test(name) && Date.parse(name.replace(TIMESTAMP, "$1-$2-$3T$4:$5:$6"));
+  return timeMs || (statSync(directory, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+}
+
+function workloadFromPath(directory: string): string | undefined {
+  const parent = basename(dirname(directory));
+  // Maelstrom has workloads that eddy lacks, so any name counts if the layout is the standard one.
+  if (TIMESTAMP.test(basename(directory))) return parent;
+  return WORKLOAD_NAMES.find((name) => name === parent || name === basename(directory));
+}
+
+function statusOf(run: RunMetadata): Pick<RunOverview, "status" | "problem"> {
+  const { end, pid, reason, recorded } = run;
+  if (end === "running" && pid !== undefined && isAlive(pid)) return { status: "running" };
+  if (end !== "complete") {
+    const { validity, text } = summaryWithoutVerdict(end);
+    return { status: validity, problem: reason ?? text };
+  }
+  if (recorded !== undefined) return { status: recorded, problem: reason };
+  return { status: "none", problem: "The run has no results.edn with a verdict." };
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
