@@ -194,6 +194,12 @@ describe("a request that never gets a valid reply stops the test early:", () => 
       'it returned the error not-supported: "unknown type"',
       { type: "error", code: 10, text: "unknown type" },
     ],
+    [
+      "topology",
+      'malformed reply: the error reply has no "code"',
+      { type: "error" },
+      'Received:\n    {"src":"n1","dest":"c7","body":{"in_reply_to":7,"type":"error"}}',
+    ],
     ["broadcast", "timed out after 5 s", null],
     [
       "read",
@@ -289,6 +295,18 @@ describe("the test continues with a warning when a node", () => {
       replyingWith("read", { type: "read_ok", messages: [], value: 1 }),
       { isFaithful: true },
       /^complete, malformed-answer: Node n1 sent a malformed reply to read: unexpected key "value" \(allowed keys: .*\)\.\n {4}\{/u,
+    ],
+    [
+      "replies with an error that has no code",
+      replyingWith("broadcast", { type: "error", errno: 30, why: "busy" }),
+      {},
+      /^complete, malformed-answer: .* to broadcast: the error reply has no "code" \(it has "errno" and "why"\)\.\n {4}\{.*"errno":30/u,
+    ],
+    [
+      "replies with an error whose code is a string",
+      replyingWith("read", { type: "error", code: "11" }),
+      {},
+      /^complete, malformed-answer: .* to read: the error's "code" must be an integer, but is "11"\.\n {4}\{/u,
     ],
     [
       "replies with an unknown error code",

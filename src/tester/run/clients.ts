@@ -17,7 +17,7 @@ import {
 import { type Operation } from "../history/history.ts";
 import { type Incidents } from "./incidents.ts";
 import { type Network, type Packet, type PacketContent } from "./network.ts";
-import { describeOutput, excerpt } from "../history/text.ts";
+import { describeOutput, excerpt, formatList } from "../history/text.ts";
 import { type Clock } from "./time.ts";
 import { formatLine, withExactNumbers } from "./wire.ts";
 
@@ -114,10 +114,11 @@ export class Client {
     const expected = JSON.stringify({ type: `${type}_ok`, ...payload, in_reply_to: this.#msgId });
     let reason = `timed out after ${timeoutMs / 1000} s`;
     let actual = "";
-    if (kind === "error") {
+    const defect = kind === "error" ? findErrorDefect(this.#lastReply ?? {}) : undefined;
+    if (kind === "error" && defect === undefined) {
       reason = `it returned the error ${message}`;
-    } else if (kind === "malformed") {
-      reason = `malformed reply: ${message}`;
+    } else if (kind === "malformed" || defect !== undefined) {
+      reason = `malformed reply: ${defect ?? message}`;
       const line = formatLine(node, this.#name, JSON.stringify(this.#lastReply));
       actual = `\nReceived:\n    ${excerpt(line)}`;
     } else if (this.#firstUnmatched !== undefined) {
@@ -166,8 +167,9 @@ export class Client {
   #warnAbout(type: string, reply: PacketContent, error: RequestError): void {
     const { node } = this;
     const { incidents } = this.#context;
-    if (error.kind === "malformed") {
-      const text = `Node ${node} sent a malformed reply to ${type}: ${error.message}.`;
+    const defect = error.kind === "malformed" ? error.message : findErrorDefect(reply);
+    if (defect !== undefined) {
+      const text = `Node ${node} sent a malformed reply to ${type}: ${defect}.`;
       incidents.warn("malformed-answer", node, text, JSON.stringify(reply));
     } else if (!ERROR_NAMES.has(reply["code"]) && type !== "read") {
       const text =
@@ -296,6 +298,24 @@ export function validateReply(
   });
 }
 
+/**
+ * Describes an error reply that lacks an integer `code`. The history still records such a reply as
+ * an unknown error, as Maelstrom does.
+ */
+function findErrorDefect(reply: PacketContent): string | undefined {
+  if (Object.hasOwn(reply, "code")) {
+    if (INTEGER.includes(reply["code"])) return undefined;
+    return `the error's "code" must be an integer, but is ${excerpt(JSON.stringify(reply["code"]))}`;
+  }
+  const keys = Object.keys(reply)
+    .filter((key) => !COMMON_KEYS.includes(key))
+    .map((key) => excerpt(JSON.stringify(key)));
+  return `the error reply has no "code"${keys.length > 0 ? ` (it has ${formatList(keys)})` : ""}`;
+}
+
+/** The keys that any reply may have. */
+const COMMON_KEYS: readonly string[] = ["type", "in_reply_to", "msg_id"];
+
 function findMismatch(
   reply: PacketContent,
   type: string,
@@ -321,7 +341,7 @@ function findMismatch(
  * unexpected key instead of `payload`.
  */
 function findKeyMismatch(reply: PacketContent, payload?: string): string | undefined {
-  const allowed = ["type", "in_reply_to", "msg_id", ...(payload === undefined ? [] : [payload])];
+  const allowed = [...COMMON_KEYS, ...(payload === undefined ? [] : [payload])];
   const unexpected = Object.keys(reply).find((key) => !allowed.includes(key));
   const isMissing = payload !== undefined && !Object.hasOwn(reply, payload);
   if (unexpected === undefined) return isMissing ? `missing key "${payload}"` : undefined;
