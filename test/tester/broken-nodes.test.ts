@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { RpcError } from "../../src/node/errors.ts";
 import { Node } from "../../src/node/node.ts";
 import { Clients } from "../../src/tester/run/clients.ts";
+import { type ScenarioAction } from "../../src/tester/run/faults/scenario.ts";
 import { OutputValidator } from "../../src/tester/run/output-validator.ts";
 import { Incidents } from "../../src/tester/run/incidents.ts";
 import { ExceptionCollector } from "../../src/tester/run/logged-exceptions.ts";
@@ -229,6 +230,16 @@ describe("a request that never gets a valid reply stops the test early:", () => 
     ['"messages" must be a list', { type: "read_ok", messages: 3 }],
   ])("read gets a malformed reply: %s", async (reason, body) => {
     expect(await diagnoseReply("read", body)).toContain(`: malformed reply: ${reason}. Expected `);
+  });
+
+  test.each<[step: ScenarioAction, end: Outcome["end"]]>([
+    [{ action: "broadcast", value: 1000, node: "n1" }, "unanswered"],
+    [{ action: "heal" }, "unanswered"],
+    [{ action: "isolate", nodes: ["n1"] }, "complete"],
+    [{ action: "ask", node: "n1", body: { type: "sleep" } }, "complete"],
+  ])("unless the scenario could explain the timeouts: %j ends as %s", async (step, end) => {
+    const options = { scenario: [{ atMs: 0, ...step }], timeLimitSeconds: 20 };
+    expect((await run(replyingWith("read", null), options)).end).toBe(end);
   });
 
   /** Diagnoses a one-node run, normalising client names to c7 and message IDs to 7. */

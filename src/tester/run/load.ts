@@ -7,7 +7,7 @@
 import { type Client, type Clients, RequestError } from "./clients.ts";
 import { fromJson, toJsonString } from "../history/edn.ts";
 import { type Nemesis } from "./faults/nemesis.ts";
-import { ASK } from "./faults/scenario.ts";
+import { ASK, startsFault } from "./faults/scenario.ts";
 import { type Entry } from "./recorder.ts";
 import { type RunOptions } from "./options.ts";
 import { type PacketContent } from "./network.ts";
@@ -81,6 +81,11 @@ export class Load {
   readonly #failureCounts = new Map<string, number>();
   /** The scenario's named clients, keyed by node and name. */
   readonly #sessions = new Map<string, Session>();
+  /**
+   * True if timeouts must not stop the test. A correct node can time out if the test has faults, or
+   * once the scenario has sent a request whose effect is unknown.
+   */
+  #excusesTimeouts: boolean;
   #scenarioProcessCount = 0;
   #startMs = 0;
   #schedule: LoadSchedule | undefined;
@@ -94,6 +99,7 @@ export class Load {
     this.#workers = new Workers(options.concurrency, options.nodes);
     this.#workerRandom = new Random(options.seed, "workers");
     this.#timeoutMs = workload.timeoutMs?.(options.latencyMs) ?? REQUEST_TIMEOUT_MS;
+    this.#excusesTimeouts = options.faults.length > 0 || options.scenario.some(startsFault);
   }
 
   /**
@@ -148,7 +154,9 @@ export class Load {
 
   /** Runs every worker's final operations concurrently, and resolves when all have completed. */
   async runFinal(): Promise<void> {
-    const { clock, onError } = this.#context;
+    const { clock, options, onError } = this.#context;
+    // A scenario may leave all the reading to this phase. Stopping now would only lose the verdict.
+    this.#excusesTimeouts ||= options.scenario.length > 0;
     const unfinished = new Set(this.#workerRandom.shuffle(this.#workers.all));
     for (;;) {
       let wakeMs = Infinity;
@@ -202,6 +210,7 @@ export class Load {
     if (invocation === undefined) {
       const value = [node, toJsonString(fromJson(body))];
       record({ type: "info", process: "nemesis", f: ASK, value }, node);
+      this.#excusesTimeouts = true;
       void clients.open(node).request(body, { isOpen: true }, this.#timeoutMs);
       return;
     }
@@ -291,9 +300,7 @@ export class Load {
     }
     if (options.isFaithful || this.#handledTypes.has(type)) return;
     const isTimeout = reply.kind === "timeout";
-    const hasFaults = options.faults.length > 0 || options.scenario.length > 0;
-    // A fault can cause a timeout even if the node is correct.
-    if (isTimeout && hasFaults) return;
+    if (isTimeout && this.#excusesTimeouts) return;
     const count = (this.#failureCounts.get(type) ?? 0) + 1;
     this.#failureCounts.set(type, count);
     const isWarmingUp = isTimeout && clock.now() < this.#startMs + WARM_UP_MS;

@@ -84,6 +84,11 @@ export const ASK = "ask";
  */
 export type ScenarioValue = number | string;
 
+/** False for a request, and for an action that can only end a fault. */
+export function startsFault({ action }: ScenarioAction): boolean {
+  return !["broadcast", "ask", "heal", "restart", "resume"].includes(action);
+}
+
 /** Thrown for an invalid scenario. The message identifies the step and the problem. */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
