@@ -137,8 +137,11 @@ function endQuietly(sink: FileSink): void {
 }
 
 function makeFifos(paths: readonly string[]): void {
-  const { success, stderr } = Bun.spawnSync(["mkfifo", ...paths]);
-  if (!success) throw new Error(`Cannot create pipes for a node: ${stderr.toString().trim()}`);
+  // A separate process group keeps Ctrl+C from reaching mkfifo.
+  const { success, stderr, signalCode } = Bun.spawnSync(["mkfifo", ...paths], { detached: true });
+  if (success) return;
+  const reason = signalCode ? `mkfifo was killed by ${signalCode}` : stderr.toString().trim();
+  throw new Error(`Cannot create pipes for a node: ${reason}`);
 }
 
 /**
