@@ -478,6 +478,14 @@ describe("diagnoses a process that", () => {
         "build it beforehand or pass --init-timeout 60.",
     ],
     [
+      "is still being compiled",
+      "#!/bin/sh\nsleep 60\nexec cargo run\n",
+      `no-answer: ${silent}`,
+      "Its command uses cargo run, which may still have been compiling. Build the node first and " +
+        "run the result with --bin, or pass --init-timeout 60. If that does not help, check that " +
+        "the node flushes stdout.",
+    ],
+    [
       "writes a partial line",
       `#!/bin/sh\nread -r line; printf '{"src":"n1",'; sleep 60\n`,
       `no-answer: ${silent}`,

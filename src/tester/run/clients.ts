@@ -105,9 +105,14 @@ export class Client {
 
   /**
    * Explains why the last request failed, showing the expected reply and what arrived instead.
-   * `lastLines` is the tail of the node's stdout, if available.
+   * `lastLines` is the tail of the node's stdout, if available. `compiler` is the part of the
+   * node's command that compiles code, if there is one.
    */
-  describeFailure({ kind, message }: RequestError, lastLines?: readonly string[]): string {
+  describeFailure(
+    { kind, message }: RequestError,
+    lastLines?: readonly string[],
+    compiler?: string,
+  ): string {
     const { node } = this;
     const { type, schema, timeoutMs } = this.#lastRequest;
     const payload = schema.payload && { [schema.payload]: schema.kind?.example ?? "…" };
@@ -124,7 +129,8 @@ export class Client {
     } else if (this.#firstUnmatched !== undefined) {
       actual = `\nReceived this instead, but its in_reply_to is missing or does not match the request's msg_id:\n    ${this.#firstUnmatched}`;
     } else if (lastLines !== undefined) {
-      const hint = type === "init" && lastLines.length === 0 ? slowStartHint(timeoutMs) : "";
+      const isSilent = type === "init" && lastLines.length === 0;
+      const hint = isSilent ? slowStartHint(timeoutMs, compiler) : "";
       actual = `\n${describeOutput(lastLines)}${hint}`;
     }
     return (
@@ -181,12 +187,16 @@ export class Client {
   }
 }
 
-/**
- * Advice to print if a node wrote nothing before `init` timed out. The node may simply be slow to
- * start: commands such as `go run` and `cargo run` compile it first, which can take minutes.
- */
-function slowStartHint(timeoutMs: number): string {
+/** Advice to print if a node wrote nothing before `init` timed out. */
+function slowStartHint(timeoutMs: number, compiler: string | undefined): string {
   const suggestedSeconds = Math.max(60, (timeoutMs / 1000) * 6);
+  if (compiler !== undefined) {
+    return (
+      ` Its command uses ${compiler}, which may still have been compiling. Build the node first ` +
+      `and run the result with --bin, or pass --init-timeout ${suggestedSeconds}. If that does ` +
+      "not help, check that the node flushes stdout."
+    );
+  }
   return (
     " Check that it flushes stdout. If it is slow to start, build it beforehand or pass " +
     `--init-timeout ${suggestedSeconds}.`

@@ -55,10 +55,20 @@ export class OutputValidator implements NodeObserver {
   readonly #uninitialized = new Set<string>();
   /** For each node, the latest line that held a message followed by a second JSON object. */
   readonly #joinedLines = new Map<string, string>();
+  #compiler: string | undefined;
 
   constructor(context: ValidatorContext) {
     this.#context = context;
     this.#parse = makeMessageParser(context.readKey);
+  }
+
+  /** The part of the nodes' command that compiles code, such as "go run", if there is one. */
+  get compiler(): string | undefined {
+    return this.#compiler;
+  }
+
+  onCompile(compiler: string): void {
+    this.#compiler = compiler;
   }
 
   /**

@@ -83,7 +83,8 @@ export function makeSetup(context: SetupContext): Setup {
 
   function giveUp(client: Client, error: RequestError, kind: ViolationKind = "no-answer"): void {
     const lastLines = cluster.lastLines?.(client.node);
-    incidents.violate(kind, client.node, client.describeFailure(error, lastLines));
+    const text = client.describeFailure(error, lastLines, validator.compiler);
+    incidents.violate(kind, client.node, text);
   }
 
   return {

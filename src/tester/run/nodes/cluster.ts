@@ -29,6 +29,12 @@ export interface NodeObserver {
    */
   onLine(name: string, line: string): boolean;
 
+  /**
+   * Called from `Cluster.start` if the node's command compiles code before the node runs.
+   * `compiler` is the part of the command that does so, such as "go run".
+   */
+  onCompile?(compiler: string): void;
+
   /** Called for each line that a node logs. */
   onLog?(name: string, line: string): void;
 

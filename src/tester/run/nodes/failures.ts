@@ -103,6 +103,28 @@ function lacksShebang(path: string): boolean {
   return head !== "" && !head.includes("\0") && !/^[^\n]{0,3}\s*#!/u.test(head);
 }
 
+/**
+ * Returns the words that make a node's command compile code before the node starts, such as
+ * "go run". Searches the arguments and, if the executable is a shell script, that script.
+ */
+export function findCompiler([path, ...args]: readonly [string, ...string[]]): string | undefined {
+  const isShellScript = lacksShebang(path) || /\b(?:ba|da|z)?sh\b/u.test(readShebang(path));
+  const script = isShellScript ? readHead(path, PAGE_BYTES).replaceAll(/^\s*#.*/gmu, "") : "";
+  return COMPILER.exec(`${[path, ...args].join(" ")}\n${script}`)?.[0].replaceAll(/\s+/gu, " ");
+}
+
+const COMPILING_COMMANDS = [
+  String.raw`(?:go|cargo(?: +\+\S+)?|dotnet|zig|swift|stack|cabal|crystal|gleam) +(?:run|build)`,
+  "dune +exec|mix +run|lein +run|nim +[cr]",
+  String.raw`mvnw?|gradlew?|sbt|javac|kotlinc|rustc|ghc|gcc|g\+\+|clang(?:\+\+)?|tsc`,
+];
+
+/** Matches a compiling command as a whole word, which may end a path: `./gradlew`. */
+const COMPILER = new RegExp(
+  String.raw`(?<=^|[\s/;&|(])(?:${COMPILING_COMMANDS.join("|")})(?=$|\s)(?!.*--no-build)`,
+  "u",
+);
+
 /** Explains an error thrown while spawning `path`. */
 export function explainStartError(path: string, error: unknown): string {
   const code = getErrorCode(error);

@@ -7,7 +7,7 @@
 import { appendFileSync } from "node:fs";
 import { describeOutput, excerpt, formatSection } from "../../history/text.ts";
 import { type NodeObserver } from "./cluster.ts";
-import { describeLog, explainExitCode } from "./failures.ts";
+import { describeLog, explainExitCode, findCompiler } from "./failures.ts";
 import { LineSplitter, MAX_LINE_BYTES } from "./line-splitter.ts";
 import { TAIL_LINES } from "./log-excerpt.ts";
 import { logPath, NodeLog } from "./node-log.ts";
@@ -50,6 +50,8 @@ export class ProcessMonitor {
           `wrote a line longer than ${MAX_LINE_BYTES} bytes, starting with:\n    ${excerpt(prefix)}`,
         ),
     );
+    const compiler = findCompiler(options.command);
+    if (compiler !== undefined) observer.onCompile?.(compiler);
   }
 
   get isStopped(): boolean {

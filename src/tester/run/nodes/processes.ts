@@ -19,8 +19,8 @@ export class SpawnError extends Error {
 }
 
 /**
- * Creates the cluster. The cluster calls `observer` only from the event loop, and never
- * synchronously from one of the cluster's methods.
+ * Creates the cluster. The cluster reports a node's output and exit only from the event loop, and
+ * never synchronously from one of the cluster's methods.
  */
 export function makeProcessCluster(
   options: ProcessOptions,

@@ -16,6 +16,7 @@ import {
   checkSymlink,
   checkPlatform,
   checkExecutable,
+  findCompiler,
 } from "../../../../src/tester/run/nodes/failures.ts";
 import { type PipeKind, pipeKindFor } from "../../../../src/tester/run/nodes/pipes.ts";
 import {
@@ -644,3 +645,30 @@ function elfFile(loader: string): Buffer {
   file.write(loader, start);
   return file;
 }
+
+describe("findCompiler", () => {
+  test.each([
+    ["go run .", "go run"],
+    ["go build -o node && ./node", "go build"],
+    ["cargo +nightly run --release", "cargo +nightly run"],
+    ["dotnet run", "dotnet run"],
+    ["mvn -q exec:java", "mvn"],
+    ["./gradlew -q run", "gradlew"],
+    ["dotnet run --no-build", undefined],
+    ["dotnet node.dll", undefined],
+    ["java -jar gradle/node.jar", undefined],
+    ["./tango run", undefined],
+  ])("finds in the command %p: %p", (command, expected) => {
+    expect(findCompiler(["/bin/sh", "-c", `cd "$0" && ${command} "$@"`, "/"])).toBe(expected);
+  });
+
+  test("searches a shell script, but not its comments or a script in another language", () => {
+    const scripts = [
+      "#!/usr/bin/env bash\nexec go run .",
+      "#!/bin/sh\n# after go build\nexec ./node",
+      "#!/usr/bin/env python3\ntsc = 1",
+    ];
+    const found = scripts.map((text) => findCompiler([script(text)]));
+    expect(found).toEqual(["go run", undefined, undefined]);
+  });
+});
