@@ -146,10 +146,31 @@ describe("diagnoses a node that sends", () => {
       });
       expect(await diagnose(eager)).toBe(
         "violation, too-early: Node n2 sent an invalid message before replying to init: " +
-          `${reason}. A node learns its ID from init, but messages from other nodes can arrive ` +
-          `earlier. Queue them until init has been handled.\n    ${line}`,
+          `${reason}. No message other than init had been delivered to it. A node learns its ID ` +
+          `from init, so handle init before sending anything.\n    ${line}`,
       );
     }
+  });
+
+  const ANONYMOUS = '{"src":null,"dest":"n1","body":{"type":"hello"}}';
+
+  test("in response to a message that followed init, before replying to init", async () => {
+    const racing = interceptAll(({ message: { dest, body }, host, node, pass }) => {
+      if (body.type === "hello") return host.write(ANONYMOUS);
+      if (dest === "n1") node.after(10, () => host.write(hello("n1", "n2")));
+      node.after(dest === "n2" ? 100 : 0, pass);
+    });
+    expect(await diagnose(racing)).toContain(
+      "init was delivered first, followed by a message from n1. ",
+    );
+  });
+
+  test("without an ID straight after replying to init, which is not blamed on init", async () => {
+    const forgetful = interceptRequests("init", ({ host, pass }) => {
+      pass();
+      host.write(ANONYMOUS);
+    });
+    expect(await diagnose(forgetful, { nodes: ["n1"] })).toStartWith("violation, bad-line: ");
   });
 
   test("to nodes that have not started", async () => {

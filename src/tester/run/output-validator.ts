@@ -7,7 +7,7 @@
 
 import { isClient } from "../../node/message.ts";
 import { type Clients } from "./clients.ts";
-import { type Network } from "./network.ts";
+import { type Network, type Packet } from "./network.ts";
 import { type NodeExit, type NodeObserver } from "./nodes/cluster.ts";
 import { type Incidents, type ProgramWarningKind, type ViolationKind } from "./incidents.ts";
 import { type ExceptionCollector } from "./logged-exceptions.ts";
@@ -51,8 +51,11 @@ export class OutputValidator implements NodeObserver {
   readonly #parse: MessageParser;
   readonly #storm = new StormDiagnosis();
   readonly #startCounts = new Map<string, number>();
-  /** Nodes that have not replied to `init` yet. */
-  readonly #uninitialized = new Set<string>();
+  /**
+   * The nodes that have not replied to `init` yet, each with the message that it was given after
+   * `init`, if any. The harness always delivers `init` first.
+   */
+  readonly #uninitialized = new Map<string, Packet | undefined>();
   /** For each node, the latest line that held a message followed by a second JSON object. */
   readonly #joinedLines = new Map<string, string>();
   #compiler: string | undefined;
@@ -79,13 +82,17 @@ export class OutputValidator implements NodeObserver {
   onStart(name: string): void {
     this.#context.incidents.unmute(name);
     this.#startCounts.set(name, (this.#startCounts.get(name) ?? 0) + 1);
-    this.#uninitialized.add(name);
+    this.#uninitialized.set(name, undefined);
     this.#joinedLines.delete(name);
   }
 
-  /** Called when a node has replied to `init`. From then on, the node knows its ID. */
-  onInitialized(name: string): void {
-    this.#uninitialized.delete(name);
+  /** Called for each message that is delivered to a node. */
+  onDeliver(packet: Packet): void {
+    const { src, dest, content } = packet;
+    const isInit = isClient(src) && content["type"] === "init";
+    if (!isInit && this.#uninitialized.has(dest)) {
+      this.#uninitialized.set(dest, this.#uninitialized.get(dest) ?? packet);
+    }
   }
 
   /** Handles a line of the node's stdout. Returns false if the node is now muted. */
@@ -152,6 +159,7 @@ export class OutputValidator implements NodeObserver {
       const text = `Node ${name} sent a message as ${src}. Set src to "${name}".`;
       incidents.warn("foreign-source", name, text, line);
     }
+    if (content["type"] === "init_ok") this.#uninitialized.delete(name);
     network.send(src, dest, body, content);
     this.#storm.record(name, dest, content["type"]);
     if (!isClient(dest) && detectStorm()) {
@@ -167,7 +175,7 @@ export class OutputValidator implements NodeObserver {
       const text = `Node ${name} interleaved two messages on stdout. If several threads write, guard stdout with a lock.`;
       incidents.violate("bad-line", name, text, interleaved);
     } else if (this.#uninitialized.has(name) && LOOKS_LIKE_MESSAGE.test(line)) {
-      incidents.violate("too-early", name, describeSendBeforeInit(name, reason), line);
+      incidents.violate("too-early", name, this.#describeSendBeforeInit(name, reason), line);
     } else {
       const hint = wasSplitAtCr ? " A carriage return ends a line, as in Maelstrom." : "";
       const text =
@@ -212,19 +220,22 @@ export class OutputValidator implements NodeObserver {
     const { incidents } = this.#context;
     const actual = JSON.stringify(src);
     if (this.#uninitialized.has(name)) {
-      const text = describeSendBeforeInit(name, `src is ${actual}, but must be "${name}"`);
+      const text = this.#describeSendBeforeInit(name, `src is ${actual}, but must be "${name}"`);
       incidents.violate("too-early", name, text, line);
     } else {
       const text = `Node ${name} sent a message with unknown src ${actual}. Set src to "${name}".`;
       incidents.violate("stranger", name, text, line);
     }
   }
-}
 
-function describeSendBeforeInit(name: string, reason: string): string {
-  return (
-    `Node ${name} sent an invalid message before replying to init: ${reason}. A node learns its ID ` +
-    "from init, but messages from other nodes can arrive earlier. Queue them until init has been " +
-    "handled."
-  );
+  #describeSendBeforeInit(name: string, reason: string): string {
+    const next = this.#uninitialized.get(name);
+    const hint =
+      next === undefined
+        ? "No message other than init had been delivered to it. A node learns its ID from init, " +
+          "so handle init before sending anything."
+        : `init was delivered first, followed by a message from ${next.src}. A node learns its ID ` +
+          "from init, so finish handling init before starting on any later message.";
+    return `Node ${name} sent an invalid message before replying to init: ${reason}. ${hint}`;
+  }
 }

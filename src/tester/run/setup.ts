@@ -63,9 +63,11 @@ export function makeSetup(context: SetupContext): Setup {
 
   /** Starts or restarts a node. Resolves when it has replied to `init` or has been killed. */
   async function startNode(name: string): Promise<void> {
-    network.add(name, ({ id, src, dest, body }) =>
-      cluster.write(name, formatLine(src, dest, body, id)),
-    );
+    network.add(name, (packet) => {
+      const { id, src, dest, body } = packet;
+      validator.onDeliver(packet);
+      cluster.write(name, formatLine(src, dest, body, id));
+    });
     cluster.start(name);
     validator.onStart(name);
     const client = clients.open(name);
@@ -78,7 +80,6 @@ export function makeSetup(context: SetupContext): Setup {
     // Close the client, as Maelstrom does. A second reply to init therefore has no recipient.
     client.close();
     states.set(name, "up");
-    validator.onInitialized(name);
   }
 
   function giveUp(client: Client, error: RequestError, kind: ViolationKind = "no-answer"): void {
