@@ -89,6 +89,7 @@ export class OutputValidator implements NodeObserver {
   /** Called for each message that is delivered to a node. */
   onDeliver(packet: Packet): void {
     const { src, dest, content } = packet;
+    if (isClient(src)) this.#storm.recordRequest(content);
     const isInit = isClient(src) && content["type"] === "init";
     if (!isInit && this.#uninitialized.has(dest)) {
       this.#uninitialized.set(dest, this.#uninitialized.get(dest) ?? packet);
@@ -161,9 +162,9 @@ export class OutputValidator implements NodeObserver {
     }
     if (content["type"] === "init_ok") this.#uninitialized.delete(name);
     network.send(src, dest, body, content);
-    this.#storm.record(name, dest, content["type"]);
+    this.#storm.record(name, dest, content);
     if (!isClient(dest) && detectStorm()) {
-      const text = `${this.#storm.describe(network.counts.servers.messages)} Last message:`;
+      const text = `${this.#storm.describe()} Last message:`;
       incidents.violate("overload", undefined, text, line);
     }
   }

@@ -9,7 +9,8 @@
 
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
-import { excerpt, formatList } from "../history/text.ts";
+import { excerpt, formatList, pluralize } from "../history/text.ts";
+import { type PacketContent } from "./network.ts";
 import { type Clock } from "./time.ts";
 
 /** The number of messages that are tolerated on top of the budget. */
@@ -54,78 +55,125 @@ export function makeStormDetector(
   };
 }
 
-/** One node's requests to one service. */
-interface ServiceTraffic {
-  readonly node: string;
-  readonly service: string;
-  count: number;
-  /** The number of requests of each type since the node last replied to a client. */
-  readonly sinceReply: Map<string, number>;
+/**
+ * The maximum number of message types that a tally counts separately. A broken node could send any
+ * number of different ones.
+ */
+const MAX_COUNTED_TYPES = 64;
+
+/** A tally lists this many types. The remaining messages are counted as "other". */
+const MAX_LISTED_TYPES = 3;
+
+/** Counts messages by type. */
+class Tally {
+  total = 0;
+  readonly #counts = new Map<string, number>();
+
+  add(type: unknown): void {
+    const counts = this.#counts;
+    this.total++;
+    if (typeof type === "string" && (counts.size < MAX_COUNTED_TYPES || counts.has(type))) {
+      counts.set(type, (counts.get(type) ?? 0) + 1);
+    }
+  }
+
+  /** The number of messages of the commonest type. */
+  get highest(): number {
+    return Math.max(0, ...this.#counts.values());
+  }
+
+  /** Lists the commonest types: "70 read, 20 cas, 9 write and 1 other". */
+  format(): string {
+    const listed = [...this.#counts].toSorted(([, a], [, b]) => b - a).slice(0, MAX_LISTED_TYPES);
+    if (listed.length === 0) return `${this.total}`;
+    const rest = this.total - sum(listed.map(([, count]) => count));
+    const parts = listed.map(([type, count]) => `${count} ${excerpt(type, 40)}`);
+    return formatList(rest > 0 ? [...parts, `${rest} other`] : parts);
+  }
 }
 
 /**
- * The maximum number of request types that are counted separately. Services support only a few
- * types, but a broken node could send any number of different ones.
+ * Traffic gets advice only if it is more than this many times the traffic that could have prompted
+ * it. Requests to a service are prompted by clients and by peers, and messages to peers by clients.
  */
-const MAX_REQUEST_TYPES = 8;
+const EXCESS_FACTOR = 10;
 
-/**
- * Tallies the nodes' messages, to distinguish a gossip storm from a retry loop against a service.
- */
+/** Tallies the messages of a run, to say what a storm consists of. */
 export class StormDiagnosis {
-  /** Keyed by node, then by service. */
-  readonly #traffic = new Map<string, Map<string, ServiceTraffic>>();
-  #peerMessages = 0;
+  #clientRequests = 0;
+  readonly #peerMessages = new Tally();
+  /** The messages between nodes that are not replies. */
+  readonly #peerRequests = new Tally();
+  /** Keyed by service. */
+  readonly #serviceRequests = new Map<string, Tally>();
+  /** For each node, its requests to services since it last replied to a client. */
+  readonly #requestsSinceReply = new Map<string, number>();
 
-  record(node: string, dest: string, type: unknown): void {
+  /** Records a client's request. The requests that set up a node are not counted. */
+  recordRequest({ type }: PacketContent): void {
+    if (type !== "init" && type !== "topology") this.#clientRequests++;
+  }
+
+  /** Records a message that a node sent. */
+  record(node: string, dest: string, { type, in_reply_to: inReplyTo }: PacketContent): void {
     if (isClient(dest)) {
-      this.#traffic.get(node)?.forEach(({ sinceReply }) => sinceReply.clear());
+      this.#requestsSinceReply.delete(node);
     } else if (isService(dest)) {
-      const traffic = this.#traffic
-        .getOrInsertComputed(node, () => new Map())
-        .getOrInsertComputed(dest, () => ({
-          node,
-          service: dest,
-          count: 0,
-          sinceReply: new Map(),
-        }));
-      const { sinceReply } = traffic;
-      traffic.count++;
-      if (
-        typeof type === "string" &&
-        (sinceReply.has(type) || sinceReply.size < MAX_REQUEST_TYPES)
-      ) {
-        sinceReply.set(type, (sinceReply.get(type) ?? 0) + 1);
-      }
+      this.#serviceRequests.getOrInsertComputed(dest, () => new Tally()).add(type);
+      this.#requestsSinceReply.set(node, (this.#requestsSinceReply.get(node) ?? 0) + 1);
     } else {
-      this.#peerMessages++;
+      this.#peerMessages.add(type);
+      // Some libraries write a null or zero `in_reply_to` in every message.
+      if (!inReplyTo) this.#peerRequests.add(type);
     }
   }
 
-  /**
-   * Explains the storm and how to fix it. `messageCount` is the number of messages between servers.
-   */
-  describe(messageCount: number): string {
-    const all = [...this.#traffic.values()].flatMap((byService) => [...byService.values()]);
-    const [busiest] = all.toSorted((a, b) => b.count - a.count);
-    if (busiest === undefined || sum(all.map(({ count }) => count)) < this.#peerMessages) {
-      return (
-        `Message storm: ${messageCount} messages and still growing. Forward a value only ` +
-        "the first time you see it, do not reply to replies, and wait before retrying."
-      );
-    }
-    return (
-      `Message storm: ${describeLoop(busiest)}. Wait for the service's reply before sending the ` +
-      "next request, back off between retries, and limit their number."
+  /** Says what the storm consists of, and gives the advice that fits. */
+  describe(): string {
+    const peers = this.#peerMessages;
+    const traffic = [...this.#serviceRequests].map(
+      ([service, requests]) => `${requests.format()} ${noun(requests, "request")} to ${service}`,
     );
+    if (peers.total > 0) traffic.unshift(`each other ${peers.format()} ${noun(peers, "message")}`);
+    const [first, ...others] = traffic;
+    return [
+      `Message storm: the nodes sent ${first} for ${pluralize(this.#clientRequests, "client request")}.`,
+      others.length > 0 ? `They also sent ${others.join("; ")}.` : [],
+      this.#adviseOnServices() ?? this.#adviseOnPeers() ?? [],
+      "Maelstrom would keep running. To continue to a verdict, use eddy test --faithful.",
+    ]
+      .flat()
+      .join(" ");
+  }
+
+  #adviseOnServices(): string | undefined {
+    const total = sum([...this.#serviceRequests.values()].map((requests) => requests.total));
+    const prompts = this.#clientRequests + this.#peerMessages.total;
+    if (total <= EXCESS_FACTOR * prompts) return undefined;
+    const advice = "If the requests are retries, back off between them and limit their number.";
+    const [stuck] = [...this.#requestsSinceReply].toSorted(([, a], [, b]) => b - a);
+    if (stuck === undefined || stuck[1] < total / EXCESS_FACTOR) return advice;
+    const [node, count] = stuck;
+    return `${node} sent its last ${count} requests without replying to any client. ${advice}`;
+  }
+
+  #adviseOnPeers(): string | undefined {
+    const { total } = this.#peerMessages;
+    const requests = this.#peerRequests;
+    if (total <= EXCESS_FACTOR * this.#clientRequests) return undefined;
+    if (requests.total < total / 3) {
+      return "The replies between nodes far outnumber the requests. Do not reply to a reply.";
+    }
+    // Forwarding and resending repeat one type of message, whereas a cycle alternates several.
+    if (requests.highest > (requests.total * 2) / 3) {
+      return "Forward a message only the first time you see it, and wait before resending.";
+    }
+    return "If each message triggers the next, send only when there is news, or on a timer.";
   }
 }
 
-function describeLoop({ node, service, count, sinceReply }: ServiceTraffic): string {
-  const isStuck = sum([...sinceReply.values()]) >= count / 2;
-  if (!isStuck) return `${node} sent ${count} requests to ${service}`;
-  const counts = [...sinceReply].map(([type, amount]) => `${amount} ${excerpt(type)}`);
-  return `${node} sent ${formatList(counts)} requests to ${service} without replying to any client`;
+function noun({ total }: Tally, singular: string): string {
+  return total === 1 ? singular : `${singular}s`;
 }
 
 function sum(numbers: readonly number[]): number {

@@ -1,27 +1,92 @@
 import { expect, test } from "bun:test";
 import { StormDiagnosis } from "../../../src/tester/run/storm.ts";
 
-/** Returns the diagnosis of a message storm in which n0 sends these batches of messages. */
-function diagnose(...batches: [count: number, dest: string, type: string][]): string {
+type Batch = [count: number, dest: string, type: unknown, inReplyTo?: number];
+
+/** Diagnoses a storm in which n0 gets two client requests and sends these batches of messages. */
+function diagnose(...batches: Batch[]): string {
   const diagnosis = new StormDiagnosis();
-  for (const [count, dest, type] of batches) {
-    for (let i = 0; i < count; i++) diagnosis.record("n0", dest, type);
+  for (const type of ["init", "topology", "add", "read"]) diagnosis.recordRequest({ type });
+  for (const [count, dest, type, inReplyTo] of batches) {
+    for (let i = 0; i < count; i++) diagnosis.record("n0", dest, { type, in_reply_to: inReplyTo });
   }
-  return diagnosis.describe(100);
+  return diagnosis.describe();
 }
 
-test("the diagnosis of a retry loop names the node, the request type and the service", () => {
-  expect(diagnose([1, "c1", "init_ok"], [100, "seq-kv", "cas"])).toStartWith(
-    "Message storm: n0 sent 100 cas requests to seq-kv without replying to any client. Wait for",
+const ADVICE = ["back off", "Forward a message", "reply to a reply", "triggers the next"];
+
+test.each<[title: string, batches: Batch[], advice: string[]]>([
+  [
+    "a retry loop",
+    [
+      [100, "seq-kv", "cas"],
+      [3, "n1", "ping"],
+    ],
+    ["back off"],
+  ],
+  [
+    "a forwarding loop",
+    [
+      [99, "n1", "add"],
+      [99, "n1", "add_ok", 1],
+    ],
+    ["Forward a message"],
+  ],
+  [
+    "a forwarding loop that uses a service at each hop",
+    [
+      [50, "n1", "add"],
+      [50, "seq-kv", "read"],
+      [50, "seq-kv", "cas"],
+    ],
+    ["Forward a message"],
+  ],
+  [
+    "replies to replies",
+    [
+      [2, "n1", "add"],
+      [99, "n1", "error", 1],
+    ],
+    ["reply to a reply"],
+  ],
+  [
+    "two types that alternate",
+    [
+      [50, "n1", "push"],
+      [50, "n1", "pushed"],
+    ],
+    ["triggers the next"],
+  ],
+  [
+    "traffic in proportion to the requests",
+    [
+      [4, "n1", "add"],
+      [8, "seq-kv", "cas"],
+    ],
+    [],
+  ],
+])("gives only the advice that fits %s, and mentions --faithful", (_, batches, advice) => {
+  const text = diagnose(...batches);
+  expect(ADVICE.filter((phrase) => text.includes(phrase))).toEqual(advice);
+  expect(text).toContain("--faithful");
+});
+
+test("counts the messages between nodes first, even if a service got more", () => {
+  expect(diagnose([60, "seq-kv", "cas"], [70, "seq-kv", "read"], [50, "n1", "add"])).toStartWith(
+    "Message storm: the nodes sent each other 50 add messages for 2 client requests. " +
+      "They also sent 70 read and 60 cas requests to seq-kv. ",
   );
 });
 
-test("if a node replies to clients, the diagnosis does not claim that the node is stuck", () => {
-  expect(diagnose([99, "lin-kv", "read"], [1, "c1", "read_ok"], [1, "lin-kv", "read"])).toStartWith(
-    "Message storm: n0 sent 100 requests to lin-kv. Wait for",
-  );
+test("lists the three commonest types, and counts the rest together with untyped messages", () => {
+  const batches = ["a", "b", "c", "d", null].map((type, index): Batch => [index + 1, "n1", type]);
+  expect(diagnose(...batches)).toContain(" 4 d, 3 c, 2 b and 6 other messages ");
 });
 
-test("the diagnosis blames gossip if most messages went to nodes, even if the last message went to a service", () => {
-  expect(diagnose([99, "n1", "gossip"], [1, "seq-kv", "cas"])).toContain("Forward a value only");
+test("names a node that is stuck in a retry loop, but not one that replies to clients", () => {
+  expect(diagnose([1, "c1", "init_ok"], [100, "seq-kv", "cas"])).toContain(
+    "n0 sent its last 100 requests without replying to any client.",
+  );
+  const replying = diagnose([99, "lin-kv", "read"], [1, "c1", "read_ok"], [1, "lin-kv", "read"]);
+  expect(replying).not.toContain("without replying");
 });
