@@ -70,6 +70,8 @@ export interface Outcome extends ServiceUse {
    */
   readonly pace: Pace | undefined;
   readonly violations: readonly Violation[];
+  /** The nodes that exited or were muted. Undefined if there are none. */
+  readonly failedNodes?: readonly string[] | undefined;
   readonly warnings: readonly Readonly<Warning>[];
   /** Exceptions that nodes logged without exiting. The most likely root cause comes first. */
   readonly exceptions: readonly LoggedException[];
@@ -166,6 +168,7 @@ export async function runTest(
     observer.phase?.("end", clock.now());
     const { violations, warnings } = incidents;
     const crashes = violations.filter(({ kind }) => kind === "early-exit" || kind === "no-start");
+    const failedNodes = [...new Set(violations.flatMap(({ node }) => node ?? []))];
     return {
       end,
       history: history.operations,
@@ -177,6 +180,7 @@ export async function runTest(
       overwrites: services.overwrites,
       pace: load.pace,
       violations: end === "violation" ? await withIgnoredOutput(violations, cluster) : violations,
+      failedNodes: failedNodes.length > 0 ? failedNodes : undefined,
       warnings,
       exceptions: exceptions.list(crashes.map(({ node }) => node)),
       durationMs: clock.now(),

@@ -1,7 +1,7 @@
 /**
- * Finds the nodes whose final state is unknown because their final reads did not succeed.
- * Maelstrom's checkers ignore such reads, so a test can pass in Maelstrom even if every node has
- * deadlocked.
+ * Finds the nodes that never answered, and those whose final state is unknown because their final
+ * reads did not succeed. Maelstrom's checkers ignore timeouts, so a test can pass in Maelstrom even
+ * if every node has deadlocked.
  */
 
 import {
@@ -13,7 +13,7 @@ import {
   type NodeName,
 } from "../history/calls.ts";
 import { EdnList, ednMap } from "../history/edn.ts";
-import { describeFirstFew, pluralize } from "../history/text.ts";
+import { describeFirstFew, formatList, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
 
 /** A node whose final read timed out, although the node was neither killed nor paused then. */
@@ -45,6 +45,37 @@ export function findUnresponsiveNodes(
   return [...timedOutReads]
     .map(([node, read]) => ({ node, read, lastReplyMs: lastReplyMs.get(node) }))
     .toSorted((a, b) => compareNodes(a.node, b.node));
+}
+
+/**
+ * For each node that never answered a client, the number of requests that timed out while the node
+ * was neither killed nor paused. Omits nodes without such a timeout, and nodes of unknown name.
+ */
+export function findSilentNodes(
+  calls: readonly Call[],
+  faults: readonly FaultRecord[],
+): Map<string, number> {
+  const answering = new Set(
+    calls
+      .values()
+      .filter(hasReply)
+      .map(({ node }) => node),
+  );
+  const timeouts = new Map<string, number>();
+  for (const call of calls) {
+    const { node } = call;
+    if (typeof node !== "string" || answering.has(node) || !hasTimedOut(call)) continue;
+    if (faults.some((fault) => isDownDuring(fault, call))) continue;
+    timeouts.set(node, (timeouts.get(node) ?? 0) + 1);
+  }
+  return timeouts;
+}
+
+/** Example: "n1 and n2 never answered a request in time (68 timeouts)". */
+export function describeSilentNodes(silent: readonly (readonly [string, number])[]): string {
+  const names = formatList(silent.map(([node]) => node).toSorted(compareNodes));
+  const total = silent.reduce((sum, [, timeouts]) => sum + timeouts, 0);
+  return `${names} never answered a request in time (${pluralize(total, "timeout")})`;
 }
 
 function hasReply(call: Call): boolean {

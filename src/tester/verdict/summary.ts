@@ -21,7 +21,7 @@ import { describeOverwrite } from "../history/overwrites.ts";
 import { describeException } from "../run/logged-exceptions.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { getWorkload } from "../workloads/index.ts";
-import { describeUnresponsiveNodes } from "./final-reads.ts";
+import { describeSilentNodes, describeUnresponsiveNodes } from "./final-reads.ts";
 import { formatError, operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
@@ -292,7 +292,7 @@ function explainUnavailability({ availability, firstUnavailable: call }: Verdict
 
 function listCaveats(verdict: Verdict): string[] {
   const { workloadVerdict, challenge, faultTotals, values, unrecoveredNodes } = verdict;
-  const caveats = [...describeFinalReads(verdict), ...(workloadVerdict.caveats ?? [])];
+  const caveats = [...describeMissingReplies(verdict), ...(workloadVerdict.caveats ?? [])];
   if (sentNoServerMessages(verdict)) {
     if (workloadVerdict.validity === true) caveats.push(NO_SERVER_MESSAGES);
   } else if (values !== undefined && values.missing.length > 0) {
@@ -320,11 +320,18 @@ function listCaveats(verdict: Verdict): string[] {
   return caveats;
 }
 
-/** Names the nodes whose final state is unknown. */
-function describeFinalReads({ unresponsiveNodes, unreadNodes }: Verdict): string[] {
+/** Names the nodes that never answered, and those whose final state is unknown. */
+function describeMissingReplies({
+  unresponsiveNodes,
+  silentNodes,
+  unreadNodes,
+}: Verdict): string[] {
   const findings =
     unresponsiveNodes.length > 0 ? [describeUnresponsiveNodes(unresponsiveNodes)] : [];
-  const unread = unreadNodes.filter((name) => !unresponsiveNodes.some(({ node }) => node === name));
+  const described = new Set(unresponsiveNodes.map(({ node }) => node));
+  const silent = silentNodes.filter(([node]) => !described.has(node));
+  if (silent.length > 0) findings.push(describeSilentNodes(silent));
+  const unread = unreadNodes.filter((node) => !described.has(node));
   if (unread.length > 0) {
     findings.push(
       `no final read completed on ${formatNodes(unread)}, so the final state there is unknown`,

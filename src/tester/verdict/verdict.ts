@@ -34,7 +34,12 @@ import {
   requestLatencies,
 } from "./stats.ts";
 import { checkChallenge, type ChallengeVerdict } from "./challenge.ts";
-import { findUnreadNodes, findUnresponsiveNodes, type UnresponsiveNode } from "./final-reads.ts";
+import {
+  findSilentNodes,
+  findUnreadNodes,
+  findUnresponsiveNodes,
+  type UnresponsiveNode,
+} from "./final-reads.ts";
 import { type RunContext, type ValuesVerdict, type WorkloadVerdict } from "../checkers/checker.ts";
 import { mergeValidity, type Validity } from "../checkers/validity.ts";
 import { makeKillLookup } from "../checkers/sets/incarnations.ts";
@@ -54,6 +59,8 @@ export interface CheckOptions extends RunContext {
   readonly overwrites?: readonly Overwrite[] | undefined;
   /** Exceptions that nodes logged without exiting, likeliest cause first. */
   readonly exceptions?: readonly LoggedException[] | undefined;
+  /** Nodes that exited or were muted. The run continues without them only with --faithful. */
+  readonly failedNodes?: readonly string[] | undefined;
   /**
    * Whether the test ran with --faithful, which makes eddy follow Maelstrom's rules. If this field
    * is false, eddy adds a rule of its own: a run that would otherwise be valid is unknown if a
@@ -105,6 +112,8 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly unrecoveredNodes: readonly string[];
   /** Running nodes on which a final read timed out. */
   readonly unresponsiveNodes: readonly UnresponsiveNode[];
+  /** Running nodes that never answered a client, each with its number of timeouts. */
+  readonly silentNodes: readonly (readonly [node: string, timeouts: number])[];
   /** Nodes without a successful final read, for whatever reason. */
   readonly unreadNodes: readonly string[];
 }
@@ -164,6 +173,9 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     faultTotals: computeFaultTotals(history, faults),
     unrecoveredNodes: findUnrecoveredNodes(history, calls, nodes),
     unresponsiveNodes,
+    silentNodes: [...findSilentNodes(calls, faults)].filter(
+      ([node]) => !options.failedNodes?.includes(node),
+    ),
     unreadNodes: findUnreadNodes(calls, nodes),
   };
 }

@@ -6,10 +6,13 @@ import { toEdnLine } from "../../../src/tester/history/history.ts";
 import { checkFile } from "../../../src/tester/store/check.ts";
 import { formatRun } from "../../../src/tester/store/run-json.ts";
 import { summarizeVerdict, type Summary } from "../../../src/tester/verdict/summary.ts";
-import { type CheckOptions } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory, type CheckOptions } from "../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
+import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
 import { directoryFactory } from "../store/runs.ts";
 import { checkBroadcast, resultField } from "./histories.ts";
+
+const makeDirectory = directoryFactory();
 
 const TWO_NODES = { nodes: ["n0", "n1"], concurrency: 2, isFaithful: false };
 const TIMEOUT = "|:final? true :error :net-timeout";
@@ -124,9 +127,66 @@ describe("a final read that times out", () => {
   });
 });
 
-describe("a node that hangs after five reads", () => {
-  const makeDirectory = directoryFactory();
+/** The caveats of a run of a workload that has no final reads. */
+function caveats(lines: string, options?: Partial<CheckOptions>): readonly string[] {
+  return summarize(lines, { workload: "unique-ids", ...options }).caveats;
+}
 
+describe("a node that never answers", () => {
+  const N1_SILENT = `
+    @0 0 invoke generate nil
+    @1 0 ok generate 1
+    @1000 1 invoke generate nil
+    @6000 1 info generate nil |:error :net-timeout`;
+
+  test("is named in a caveat, even if the workload has no final reads", () => {
+    expect(caveats(N1_SILENT)).toEqual(["n1 never answered a request in time (1 timeout)"]);
+  });
+
+  test("is not named if it was paused or had exited", () => {
+    const pause = '@0 n info pause ["n1"]\n@0 n info pause {"n1" :paused}';
+    expect(caveats(pause + N1_SILENT)).toEqual([]);
+    expect(caveats(N1_SILENT, { failedNodes: ["n1"] })).toEqual([]);
+  });
+
+  test("is not confused with a node that answers with an error", () => {
+    const error = '\n@7000 3 invoke generate nil\n@7001 3 fail generate nil |:error [:abort "no"]';
+    expect(caveats(N1_SILENT + error)).toEqual([]);
+  });
+
+  test("is not named if it was muted under --faithful", async () => {
+    const options = completeOptions({ workload: "echo", nodes: ["n0"], isFaithful: true, seed: 1 });
+    const outcome = await runVirtual(options, (host) => {
+      const node = new Node(host);
+      node.on("echo", () => host.write("not JSON"));
+      return node;
+    });
+    const verdict = checkHistory(outcome.history, { ...options, ...outcome });
+    expect(verdict.timeoutCount).toBeGreaterThan(0);
+    expect(verdict.silentNodes).toEqual([]);
+  });
+
+  test("is named by eddy test, and again by eddy check", async () => {
+    const command = parseTestArgs(["-w", "echo", "--node-count", "3", "--seed", "1"]);
+    if (command === undefined) throw new Error("Expected a test command");
+    const outcome = await runVirtual(command, (host) => {
+      const node = new Node(host);
+      node.on("echo", (request) => {
+        if (node.id === "n0") node.reply(request, { type: "echo_ok", echo: request.body["echo"] });
+      });
+      return node;
+    });
+    const { run, history, summary } = checkOutcome(makeInstance(command, 1), outcome);
+    expect(summary).toMatchObject({
+      validity: true,
+      caveats: [expect.stringMatching(/^n1 and n2 never answered a request/u)],
+    });
+    const files = { "history.edn": history.map(toEdnLine).join("\n"), "run.json": formatRun(run) };
+    expect((await checkFile(makeDirectory(files))).summary.caveats).toEqual(summary.caveats);
+  });
+});
+
+describe("a node that hangs after five reads", () => {
   test.each([
     { flags: [], validity: "unknown" },
     { flags: ["--faithful"], validity: true },
