@@ -23,6 +23,8 @@ export interface UnresponsiveNode {
   readonly read: Call;
   /** When a client last received a reply from the node. Undefined if none ever did. */
   readonly lastReplyMs: number | undefined;
+  /** True if the node never answered a read, but answered other requests after one timed out. */
+  readonly ignoresReads: boolean;
 }
 
 /** At most this many nodes are listed with the time of their last reply. The rest are counted. */
@@ -43,8 +45,23 @@ export function findUnresponsiveNodes(
     }
   }
   return [...timedOutReads]
-    .map(([node, read]) => ({ node, read, lastReplyMs: lastReplyMs.get(node) }))
+    .map(([node, read]) => ({
+      node,
+      read,
+      lastReplyMs: lastReplyMs.get(node),
+      ignoresReads: isIgnoredType(read, calls),
+    }))
     .toSorted((a, b) => compareNodes(a.node, b.node));
+}
+
+function isIgnoredType({ node, invocation: { f } }: Call, calls: readonly Call[]): boolean {
+  const own = calls.filter((call) => call.node === node);
+  const ofType = own.filter(({ invocation }) => invocation.f === f);
+  const firstTimeout = ofType.find(hasTimedOut)?.completion.index ?? Infinity;
+  return (
+    !ofType.some(hasReply) &&
+    own.some((call) => call.invocation.index > firstTimeout && hasReply(call))
+  );
 }
 
 /**
@@ -128,9 +145,16 @@ export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNod
   return parts.join("; ");
 }
 
-/** True if no client has had a reply from the node since the read that timed out was invoked. */
-function hasStoppedReplying({ read, lastReplyMs = -Infinity }: UnresponsiveNode): boolean {
-  return lastReplyMs <= read.invocation.timeNs / 1e6;
+/**
+ * True if no client has had a reply from the node since the read that timed out was invoked. That
+ * proves nothing about a node that ignores reads, because only reads are sent at the end of a test.
+ */
+function hasStoppedReplying({
+  read,
+  lastReplyMs = -Infinity,
+  ignoresReads,
+}: UnresponsiveNode): boolean {
+  return !ignoresReads && lastReplyMs <= read.invocation.timeNs / 1e6;
 }
 
 function describeSilence(silent: readonly UnresponsiveNode[]): string {

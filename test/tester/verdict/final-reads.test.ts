@@ -104,6 +104,17 @@ describe("a final read that times out", () => {
     );
   });
 
+  test('is not reported as "stopped replying" if the node answers everything except reads', () => {
+    const lines = `
+      @0 1 invoke read nil
+      @5000 1 fail read nil |:error :net-timeout
+      @6000 1 invoke broadcast 0
+      @6001 1 ok broadcast 0`;
+    expect(summarize(lines + N1_TIMES_OUT).headline).toBe(
+      "Unknown: a final read timed out on n1, despite replies to other requests.",
+    );
+  });
+
   test("is recognised in a counter history recorded by Maelstrom", () => {
     const lines = `
       0 does add 1
