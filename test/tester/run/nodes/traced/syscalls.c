@@ -596,6 +596,13 @@ static void duplicated_timerfd(void) {
   timerfd_settime(dup(timerfd_create(CLOCK_MONOTONIC, 0)), 0, &(struct itimerspec){SHORT, SHORT}, NULL);
 }
 
+static void cpu_count(void) {
+  cpu_set_t cpus;
+  SHOW(sched_getaffinity(0, sizeof cpus, &cpus));
+  SHOW(CPU_COUNT(&cpus));
+  SHOW(sched_setaffinity(0, sizeof cpus, &cpus));
+}
+
 #define CASE(name) {#name, name}
 
 static const struct {
@@ -611,7 +618,7 @@ static const struct {
     CASE(random_sources), CASE(entropy),         CASE(long_sleep),  CASE(write_to_full_pipe),
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
-    CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output),
+    CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output), CASE(cpu_count),
 };
 
 int main(int argc, char **argv) {

@@ -87,6 +87,10 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect(Number.parseInt((await run("many_clock_reads")).stdout, 10)).toBeLessThan(10);
   });
 
+  test("a node sees two CPUs, although it is pinned to one", async () => {
+    expect((await run("cpu_count")).stdout.match(/(?<== ).*/gu)).toEqual(["0", "2", "0"]);
+  });
+
   test("nodes start at different times, even without jitter", async () => {
     const first = await run("start_time");
     expect((await run("start_time", { name: "n1" })).stdout).not.toBe(first.stdout);

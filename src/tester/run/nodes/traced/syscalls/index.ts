@@ -4,6 +4,7 @@ import { SYS } from "../arch/index.ts";
 import { PASS_THROUGH } from "../tracee.ts";
 import { CHILD_HANDLERS } from "./children.ts";
 import { CLOCK_HANDLERS } from "./clocks.ts";
+import { CPU_HANDLERS } from "./cpus.ts";
 import { FUTEX_HANDLERS } from "./futex.ts";
 import { type Handler, type Handlers } from "./handler.ts";
 import { IO_HANDLERS } from "./io.ts";
@@ -15,6 +16,7 @@ import { TIMER_HANDLERS } from "./timers.ts";
 const BY_NAME: Handlers = {
   ...CHILD_HANDLERS,
   ...CLOCK_HANDLERS,
+  ...CPU_HANDLERS,
   ...FUTEX_HANDLERS,
   ...IO_HANDLERS,
   ...POLLING_HANDLERS,
