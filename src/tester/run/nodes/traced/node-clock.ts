@@ -4,8 +4,12 @@
  * run slightly ahead during the turn.
  */
 
-/** CLOCK_REALTIME at the start of every test: 2027-01-15T08:00:00Z. */
-export const REALTIME_ORIGIN_SECONDS = 1_800_000_000;
+/**
+ * CLOCK_REALTIME at the start of every test: 2026-01-01T00:00:00Z. File times are real, so this date
+ * must be in the past. Otherwise new files would look old, and Go, for one, would delete them from
+ * its build cache.
+ */
+export const REALTIME_ORIGIN_SECONDS = 1_767_225_600;
 
 /** CLOCK_MONOTONIC, and every other clock that is not a wall clock, at the start of every test. */
 export const MONOTONIC_ORIGIN_SECONDS = 1000;

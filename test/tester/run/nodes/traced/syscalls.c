@@ -25,6 +25,7 @@
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -603,6 +604,12 @@ static void cpu_count(void) {
   SHOW(sched_setaffinity(0, sizeof cpus, &cpus));
 }
 
+static void file_age(void) {
+  struct stat status;
+  stat(program, &status);
+  printf("%ld\n", (long)(time(NULL) - status.st_mtime));
+}
+
 #define CASE(name) {#name, name}
 
 static const struct {
@@ -619,6 +626,7 @@ static const struct {
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
     CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output), CASE(cpu_count),
+    CASE(file_age),
 };
 
 int main(int argc, char **argv) {

@@ -91,6 +91,10 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect((await run("cpu_count")).stdout.match(/(?<== ).*/gu)).toEqual(["0", "2", "0"]);
   });
 
+  test("a new file does not look old", async () => {
+    expect(Number.parseInt((await run("file_age")).stdout, 10)).toBeLessThanOrEqual(0);
+  });
+
   test("nodes start at different times, even without jitter", async () => {
     const first = await run("start_time");
     expect((await run("start_time", { name: "n1" })).stdout).not.toBe(first.stdout);
