@@ -39,6 +39,12 @@ const STARTUP_MS = 50;
  */
 const STARTUP_SPREAD_MS = 250;
 
+const DEFAULT_ENVIRONMENT: Readonly<Record<string, string>> = {
+  ...ARCH.environment,
+  // .NET's debugger thread would block in the kernel, opening a FIFO.
+  DOTNET_EnableDiagnostics: "0",
+};
+
 /** The error code for each exit code that the launching shell uses to report a failed exec. */
 const EXEC_ERRORS: Readonly<Record<number, string>> = { 126: "ENOEXEC", 127: "ENOENT" };
 
@@ -90,7 +96,7 @@ export class TracedNode {
     this.#tracer = new Tracer({
       command: withShell(options.command),
       directory: workingDirectory(options),
-      environment: { ...ARCH.environment, ...process.env },
+      environment: { ...DEFAULT_ENVIRONMENT, ...process.env },
       stdio: [this.#stdin.childFd, this.#stdout.childFd, this.#stderr.childFd],
       input: this.#stdin.fd,
       random,

@@ -95,6 +95,11 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect(Number.parseInt((await run("file_age")).stdout, 10)).toBeLessThanOrEqual(0);
   });
 
+  test("turns off .NET's debugger thread", async () => {
+    const command = ["/bin/sh", "-c", "echo $DOTNET_EnableDiagnostics"] as const;
+    expect((await trace(command, { logDirectory: directory })).stdout).toBe("0\n");
+  });
+
   test("nodes start at different times, even without jitter", async () => {
     const first = await run("start_time");
     expect((await run("start_time", { name: "n1" })).stdout).not.toBe(first.stdout);
