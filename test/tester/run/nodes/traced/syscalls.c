@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
@@ -503,6 +505,36 @@ static void random_sources(void) {
   SHOW(syscall(SYS_getrandom, 8, 8, 0));
 }
 
+// Sends two bytes separately, and returns how many of them arrive within 5 s each.
+static int send_twice(int from, int to) {
+  write(from, "x", 1);
+  write(from, "y", 1);
+  int count = 0;
+  while (count < 2 && poll(&(struct pollfd){to, POLLIN}, 1, 5000) == 1) count += read(to, &byte, 1);
+  return count;
+}
+
+// Once data flows both ways, the kernel delays its ACKs, and a second small write waits for one.
+static void loopback_tcp(void) {
+  struct sockaddr_in local = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+  int listener = socket(AF_INET, SOCK_STREAM, 0);
+  bind(listener, (struct sockaddr *)&local, sizeof local);
+  getsockname(listener, (struct sockaddr *)&local, &(socklen_t){sizeof local});
+  listen(listener, 1);
+  int client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(connect(client, (struct sockaddr *)&local, sizeof local));
+  int server = accept(listener, NULL, NULL);
+  for (int round = 0; round < 2; round++) {
+    SHOW(send_twice(client, server));
+    SHOW(send_twice(server, client));
+  }
+  SHOW(setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &(int){0}, sizeof(int)));
+  SHOW(send_twice(client, server));
+  SHOW(setsockopt(server, IPPROTO_TCP, TCP_CORK, &(int){1}, sizeof(int)));
+  SHOW(send_twice(server, client));
+  SHOW(setsockopt(ends[0], IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)));
+}
+
 // The cases below, except nonblocking_output, are run only under the tracer.
 
 static void *print_name(void *name) {
@@ -626,7 +658,7 @@ static const struct {
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
     CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output), CASE(cpu_count),
-    CASE(file_age),
+    CASE(file_age), CASE(loopback_tcp),
 };
 
 int main(int argc, char **argv) {

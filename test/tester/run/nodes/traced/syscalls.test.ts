@@ -46,6 +46,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     "long_output",
     "nonblocking_output",
     "random_sources",
+    "loopback_tcp",
   ])("%s: behaves as on the real kernel", async (name) => {
     const real = Bun.spawnSync([program, name], { cwd: directory });
     const expected = {

@@ -19,6 +19,9 @@ export const MAX_HOUSEKEEPING_CALLS = 10_000;
 export function isHousekeeping(registers: Registers): boolean {
   switch (registers.syscallNumber) {
     case SYS.close:
+    case SYS.connect:
+    case SYS.listen:
+    case SYS.setsockopt:
       return true;
     case SYS.flock:
       return (registers.intArgument(1) & LOCK_NB) !== 0;

@@ -11,6 +11,7 @@ import { IO_HANDLERS } from "./io.ts";
 import { POLLING_HANDLERS } from "./polling.ts";
 import { RANDOM_HANDLERS } from "./random.ts";
 import { SIGNAL_HANDLERS } from "./signals.ts";
+import { TCP_HANDLERS } from "./tcp.ts";
 import { TIMER_HANDLERS } from "./timers.ts";
 
 const BY_NAME: Handlers = {
@@ -22,6 +23,7 @@ const BY_NAME: Handlers = {
   ...POLLING_HANDLERS,
   ...RANDOM_HANDLERS,
   ...SIGNAL_HANDLERS,
+  ...TCP_HANDLERS,
   ...TIMER_HANDLERS,
   exit(thread) {
     thread.exiting = "thread";
