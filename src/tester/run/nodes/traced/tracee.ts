@@ -6,6 +6,7 @@
 
 import { SYS } from "./arch/index.ts";
 import { type Registers } from "./arch/registers.ts";
+import { BusyWait } from "./busy-wait.ts";
 import { EBADF, ESRCH } from "./linux/constants.ts";
 import { close, type WatchedFile } from "./linux/files.ts";
 import { check, syscall } from "./linux/libc.ts";
@@ -166,11 +167,7 @@ export class Thread {
   signal = 0;
   /** Set once the thread has called `exit` ("thread") or `exit_group` ("process"). */
   exiting: "thread" | "process" | undefined;
-  /**
-   * The number of consecutive system calls that polled without finding anything. The tracer uses it
-   * to slow down busy-wait loops (see syscalls/busy-wait.ts).
-   */
-  idlePolls = 0;
+  readonly busyWait: BusyWait = new BusyWait();
 
   readonly #registerFile = new RegisterFile();
 

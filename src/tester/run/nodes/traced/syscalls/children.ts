@@ -6,7 +6,6 @@ import { syscall } from "../linux/libc.ts";
 import { readPidfdTarget } from "../linux/procfs.ts";
 import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Process, type Thread, type Wait } from "../tracee.ts";
-import { busyWaitDelayNs } from "./busy-wait.ts";
 import { type Handlers } from "./handler.ts";
 
 // The ID types of waitid.
@@ -49,7 +48,7 @@ function waitForChild(
   if (isReady()) return PASS_THROUGH;
   if ((options & WNOHANG) === 0) return { deadlineNs: Infinity, isReady };
   return {
-    deadlineNs: clock.nowNs + busyWaitDelayNs(thread),
+    deadlineNs: clock.nowNs + thread.busyWait.nextPollDelayNs(),
     isReady,
     onTimeout: () => PASS_THROUGH,
   };

@@ -3,7 +3,6 @@
 import { EINTR } from "../linux/constants.ts";
 import { MIN_STEP_NS, type NodeClock, REALTIME_ORIGIN_SECONDS } from "../node-clock.ts";
 import { type Thread, type Wait } from "../tracee.ts";
-import { busyWaitDelayNs } from "./busy-wait.ts";
 import { type Handlers } from "./handler.ts";
 import {
   clockOrigin,
@@ -21,7 +20,7 @@ export const CLOCK_HANDLERS: Handlers = {
     // A clock cell is a word in the process's own memory, where the tracer stores the time (see
     // vdso.ts). If the process has a clock cell, most clock reads use the cell. The process then
     // makes this system call only after many reads in a row, which suggests a busy-wait.
-    if (process.hasClockCell) clock.advanceBy(busyWaitDelayNs(thread));
+    if (process.hasClockCell) clock.advanceBy(thread.busyWait.nextPollDelayNs());
     writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
     return 0;
   },
@@ -95,7 +94,7 @@ function sleepFor(
  */
 function atLeastOneStep(thread: Thread, clock: NodeClock, deadlineNs: number): number {
   if (deadlineNs <= clock.nowNs)
-    return clock.nowNs + Math.max(MIN_STEP_NS, busyWaitDelayNs(thread));
-  thread.idlePolls = 0;
+    return clock.nowNs + Math.max(MIN_STEP_NS, thread.busyWait.nextPollDelayNs());
+  thread.busyWait.reset();
   return deadlineNs;
 }

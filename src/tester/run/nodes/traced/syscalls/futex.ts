@@ -7,7 +7,6 @@ import { EAGAIN, EINTR, ETIMEDOUT } from "../linux/constants.ts";
 import { BadAddress } from "../linux/memory.ts";
 import { MIN_STEP_NS, type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
-import { busyWaitDelayNs } from "./busy-wait.ts";
 import { type Handlers, type NodeContext } from "./handler.ts";
 import {
   CLOCK_MONOTONIC,
@@ -78,10 +77,10 @@ function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: numb
   // A wait whose deadline has already passed is really a poll. Repeated polls are delayed more and
   // more, so that a busy-wait loop cannot keep virtual time from advancing.
   const hasExpired = deadlineNs <= clock.nowNs;
-  if (!hasExpired) thread.idlePolls = 0;
+  if (!hasExpired) thread.busyWait.reset();
   return {
     deadlineNs: hasExpired
-      ? clock.nowNs + Math.max(MIN_STEP_NS, busyWaitDelayNs(thread))
+      ? clock.nowNs + Math.max(MIN_STEP_NS, thread.busyWait.nextPollDelayNs())
       : deadlineNs,
     futex: { address, expected, bitset },
     onTimeout: timedOut,

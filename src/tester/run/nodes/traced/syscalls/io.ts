@@ -9,7 +9,6 @@ import { close, isAnyReady, isNonBlocking } from "../linux/files.ts";
 import { syscall } from "../linux/libc.ts";
 import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
-import { busyWaitDelayNs } from "./busy-wait.ts";
 import { type Handler, type Handlers, type NodeContext } from "./handler.ts";
 import { isRandomDevice, writeRandomBytes } from "./random.ts";
 
@@ -71,12 +70,12 @@ function waitForInput(
   const files = [{ fd: copy, events: POLLIN }];
   const isReady = isAnyReady(files);
   if (!isReady && (neverBlocks || isNonBlocking(copy))) {
-    const delayNs = busyWaitDelayNs(thread);
+    const delayNs = thread.busyWait.nextPollDelayNs();
     if (delayNs > 0) {
       return { deadlineNs: clock.nowNs + delayNs, files, onTimeout: () => PASS_THROUGH };
     }
   } else {
-    thread.idlePolls = 0;
+    thread.busyWait.reset();
     if (!isReady) return { deadlineNs: Infinity, files };
   }
   close(copy);

@@ -8,7 +8,6 @@ import { close, isAnyReady, type WatchedFile } from "../linux/files.ts";
 import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
 import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
-import { busyWaitDelayNs } from "./busy-wait.ts";
 import { type Handlers, InvalidArgument } from "./handler.ts";
 import { readSignalSet } from "./signals.ts";
 import { readTime, type TimeFormat, TIMESPEC, TIMEVAL, writeTime } from "./time-structs.ts";
@@ -153,7 +152,7 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
   const deadlineNs = clock.deadlineAfter(timeout.durationNs);
 
   function enterKernel(): Completion {
-    thread.idlePolls = 0;
+    thread.busyWait.reset();
     const { update } = timeout;
     if (update === undefined) return PASS_THROUGH;
     // The kernel computes the remaining time from the real clock. Overwrite the kernel's result
@@ -182,12 +181,12 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
   // ready, because the kernel reports it without blocking.
   const isReady = files.length < request.files.length || isAnyReady(files);
   const isNonBlocking = timeout.durationNs === 0;
-  const delayNs = isNonBlocking && !isReady ? busyWaitDelayNs(thread) : 0;
+  const delayNs = isNonBlocking && !isReady ? thread.busyWait.nextPollDelayNs() : 0;
   if (isReady || (isNonBlocking && delayNs === 0)) {
     for (const { fd } of files) close(fd);
     return isReady ? enterKernel() : onTimeout();
   }
-  if (!isNonBlocking) thread.idlePolls = 0;
+  if (!isNonBlocking) thread.busyWait.reset();
   return {
     deadlineNs: deadlineNs + delayNs,
     files,
