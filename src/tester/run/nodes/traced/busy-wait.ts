@@ -15,6 +15,12 @@ const FREE_POLLS = 16;
 const POLLS_PER_DOUBLING = 2;
 
 /**
+ * A loop that reads the clock may be waiting, or may be working through a large table. Its delay
+ * therefore grows so slowly that a million reads cost about as much as on a real machine.
+ */
+const CLOCK_BATCHES_PER_DOUBLING = 2048;
+
+/**
  * The longest delay. It bounds how late a busy-waiting thread notices the event that it is waiting
  * for.
  */
@@ -23,6 +29,7 @@ const MAX_DELAY_NS = 1e6;
 /** Counts what one thread has done since it last blocked or found input. */
 export class BusyWait {
   #polls = 0;
+  #clockBatches = 0;
 
   /** Counts a call that found nothing to do, and returns how long to delay the thread. */
   nextPollDelayNs(): number {
@@ -30,9 +37,15 @@ export class BusyWait {
     return excess <= 0 ? 0 : backoffNs(excess / POLLS_PER_DOUBLING);
   }
 
+  /** Counts a batch of clock reads (see vdso.ts), and returns how long the batch takes. */
+  nextClockDelayNs(): number {
+    return backoffNs(++this.#clockBatches / CLOCK_BATCHES_PER_DOUBLING);
+  }
+
   /** Call when the thread blocks or finds input. */
   reset(): void {
     this.#polls = 0;
+    this.#clockBatches = 0;
   }
 }
 

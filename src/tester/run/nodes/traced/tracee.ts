@@ -75,6 +75,8 @@ export class Process {
    * this is set.
    */
   mayHaveSignals = false;
+  /** The time that the CPU clocks of the process and its threads show. */
+  cpuTimeNs = 0;
 
   readonly #pidfd: number;
   /**
@@ -120,11 +122,11 @@ export class Process {
   }
 
   /**
-   * True if the vDSO has been patched. If the patch failed, the tracer hides the vDSO from the
-   * program, and every clock read is a system call.
+   * Undefined if the vDSO could not be patched. The tracer then hides the vDSO from the program, and
+   * every clock read is a system call.
    */
-  get hasClockCell(): boolean {
-    return this.#clockCellAddress !== undefined;
+  get clockCellAddress(): number | undefined {
+    return this.#clockCellAddress;
   }
 
   setClockCell(address: number): void {

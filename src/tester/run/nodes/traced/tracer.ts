@@ -16,10 +16,9 @@ import { BadAddress } from "./linux/memory.ts";
 import { readBlockingSyscall, readThreadState } from "./linux/procfs.ts";
 import * as ptrace from "./linux/ptrace.ts";
 import { type SpawnOptions, spawnTraced } from "./linux/spawn.ts";
-import { NodeClock } from "./node-clock.ts";
+import { MIN_STEP_NS, NodeClock } from "./node-clock.ts";
 import { ProcessTree } from "./process-tree.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
-import { readTrappedClock } from "./syscalls/clocks.ts";
 import { InvalidArgument, type NodeContext } from "./syscalls/handler.ts";
 import { isHousekeeping, MAX_HOUSEKEEPING_CALLS } from "./syscalls/housekeeping.ts";
 import { HANDLERS } from "./syscalls/index.ts";
@@ -258,11 +257,12 @@ export class Tracer {
     const { cycleCounter } = ARCH;
     if (cycleCounter === undefined) return false;
     const { registers, process } = thread;
+    const { clock } = this.#context;
     thread.loadRegisters();
     try {
-      const cycles = readTrappedClock(this.#context.clock);
+      clock.advanceBy(MIN_STEP_NS);
       const code = process.memory.read(registers.instructionPointer, cycleCounter.instructionBytes);
-      if (!cycleCounter.emulate(registers, code, cycles)) return false;
+      if (!cycleCounter.emulate(registers, code, clock.nowNs)) return false;
     } catch (error) {
       if (error instanceof BadAddress) return false;
       throw error;

@@ -1,12 +1,12 @@
 /**
- * Serves `clock_gettime` from the node's own memory. If clock reads were system calls, they would
- * make up most of the calls that the tracer handles, and each would take two context switches.
+ * Serves clock reads from the node's own memory. If they were system calls, they would make up most
+ * of the calls that the tracer handles, and each would take two context switches.
  *
- * The vDSO's `clock_gettime` is replaced with a stub that reads the clock cell, a word of memory to
- * which the tracer writes the virtual time. Each read adds a few nanoseconds to the cell, so that
- * timestamps are distinct. Every 256th read makes a real system call, so that the tracer regains
- * control from a loop that only reads the clock. All other vDSO functions are hidden, so programs
- * fall back on the equivalent system calls.
+ * The vDSO's `clock_gettime`, `gettimeofday` and `time` are replaced with stubs that read the clock
+ * cell, a word of memory to which the tracer writes the virtual time. Each read adds a few
+ * nanoseconds to the cell, so that timestamps are distinct. After a batch of at most 256 reads, a
+ * stub makes a real system call, so that the tracer regains control from a loop that only reads the
+ * clock. All other vDSO functions are hidden, so programs fall back on the equivalent system calls.
  */
 
 import { ARCH } from "./arch/index.ts";
@@ -41,7 +41,7 @@ interface FunctionSymbol {
 }
 
 /**
- * Installs the stub in a process's vDSO. Returns false if the vDSO could not be patched. The caller
+ * Installs the stubs in a process's vDSO. Returns false if the vDSO could not be patched. The caller
  * must then hide the vDSO from the program.
  */
 export function patchVdso(
@@ -49,7 +49,7 @@ export function patchVdso(
   vdsoAddress: number,
   cellAddress: number,
 ): boolean {
-  const stub = ARCH.assembleClockStub({
+  const stubs = ARCH.assembleClockStubs({
     cellAddress,
     nsPerRead: NS_PER_READ,
     trapMask: READS_PER_TRAP - 1,
@@ -61,14 +61,18 @@ export function patchVdso(
     // Leave the sigreturn function alone. On arm64, signal handlers return through it.
     const functions = listFunctions(image).filter(({ name }) => !name.endsWith("sigreturn"));
     if (functions.length === 0) return false;
-    // It is safe to overwrite the original functions with the stub, because the loop below points
-    // each of their symbols at the stub or makes the symbol undefined.
-    const stubOffset = Math.min(...functions.map(({ codeOffset }) => codeOffset));
-    stub.copy(image, stubOffset);
+    // It is safe to overwrite the original functions with the stubs, because the second loop points
+    // each of their symbols at a stub or makes the symbol undefined.
+    const stubOffsets = new Map<string, number>();
+    let offset = Math.min(...functions.map(({ codeOffset }) => codeOffset));
+    for (const [name, code] of Object.entries(stubs)) {
+      stubOffsets.set(name, offset);
+      offset += code.copy(image, offset);
+    }
     for (const { name, entryOffset } of functions) {
-      const isClock = name.endsWith("clock_gettime");
-      writeInt64(image, entryOffset + SYMBOL.value, isClock ? stubOffset : 0);
-      if (!isClock) image.writeUInt16LE(0, entryOffset + SYMBOL.section);
+      const stubOffset = stubOffsets.get(name.replace(/^__(vdso|kernel)_/u, ""));
+      writeInt64(image, entryOffset + SYMBOL.value, stubOffset ?? 0);
+      if (stubOffset === undefined) image.writeUInt16LE(0, entryOffset + SYMBOL.section);
     }
     memory.writeBytes(vdsoAddress, image);
     return true;

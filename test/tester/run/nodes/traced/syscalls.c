@@ -125,6 +125,15 @@ static void clocks(void) {
   SHOW(day.tv_sec * 1000000LL + day.tv_usec >= before / 1000);
   SHOW(labs(time(NULL) - day.tv_sec) < 60);
   SHOW(labs(now_ns(CLOCK_REALTIME_COARSE) - before) < 60e9);
+  SHOW(day.tv_sec * 1000000LL + day.tv_usec <= now_ns(CLOCK_REALTIME) / 1000);
+  struct timezone zone = {12345, 12345};
+  SHOW(gettimeofday(NULL, &zone));
+  SHOW(zone.tz_minuteswest == 12345);
+  time_t seconds = 0;
+  SHOW(time(&seconds) > 0 && labs(seconds - day.tv_sec) < 60);
+  SHOW(labs(now_ns(CLOCK_TAI) - before) < 120e9);
+  SHOW(now_ns(CLOCK_PROCESS_CPUTIME_ID) < 60e9 && now_ns(CLOCK_THREAD_CPUTIME_ID) < 60e9);
+  SHOW(clock_gettime(99, &(struct timespec){0}));
   SHOW(syscall(SYS_clock_gettime, CLOCK_MONOTONIC, 8));
   int is_monotonic = 1;
   for (int64_t previous = 0, i = 0; i < 5000; i++) {
@@ -154,6 +163,8 @@ static void busy_waits(void) {
   int64_t deadline = now_ns(CLOCK_MONOTONIC) + SHORT.tv_nsec;
   while (now_ns(CLOCK_MONOTONIC) < deadline) {}
   SHOW(waited());
+  while (now_ns(CLOCK_PROCESS_CPUTIME_ID) < SHORT.tv_nsec) {}
+  waited();
   later(set_flag);
   while (!flag) sched_yield();
   SHOW(waited());
@@ -593,11 +604,20 @@ static void write_to_full_pipe(void) {
   write(ends[1], bytes, sizeof bytes);
 }
 
+// Prints how many milliseconds 200,000 evaluations of the expression take.
+#define MEASURE(expression)                                         \
+  do {                                                              \
+    nanosleep(&SHORT, NULL);                                        \
+    int64_t start = now_ns(CLOCK_MONOTONIC);                        \
+    for (int i = 0; i < 200000; i++) expression;                    \
+    printf("%f\n", (now_ns(CLOCK_MONOTONIC) - start) / 1000000.0);  \
+  } while (0)
+
 static void many_clock_reads(void) {
-  struct timeval start, end;
-  gettimeofday(&start, NULL);
-  for (int i = 0; i < 1000; i++) gettimeofday(&end, NULL);
-  printf("%ld\n", (long)((end.tv_sec - start.tv_sec) * 1000 + (end.tv_usec - start.tv_usec) / 1000));
+  struct timeval day;
+  MEASURE(gettimeofday(&day, NULL));
+  MEASURE(time(NULL));
+  MEASURE(now_ns(CLOCK_REALTIME));
 }
 
 static void *sleep_microseconds(void *duration) {

@@ -84,8 +84,10 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     }
   });
 
-  test("a thousand calls of gettimeofday take a few milliseconds on the node's clock", async () => {
-    expect(Number.parseInt((await run("many_clock_reads")).stdout, 10)).toBeLessThan(10);
+  test("200,000 clock reads take a few milliseconds on the node's clock", async () => {
+    const durationsMs = (await run("many_clock_reads")).stdout.trimEnd().split("\n").map(Number);
+    expect(durationsMs).toHaveLength(3);
+    expect(Math.max(...durationsMs)).toBeLessThan(20);
   });
 
   test("a node sees two CPUs, although it is pinned to one", async () => {

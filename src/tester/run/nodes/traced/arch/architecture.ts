@@ -95,7 +95,7 @@ export interface CycleCounter {
 }
 
 /**
- * Parameters of the clock stub, the machine code that replaces the vDSO's `clock_gettime`. See
+ * Parameters of a clock stub, the machine code that replaces one of the vDSO's clock functions. See
  * vdso.ts.
  */
 export interface ClockStub {
@@ -105,7 +105,8 @@ export interface ClockStub {
   readonly nsPerRead: number;
   /**
    * The stub makes a real system call whenever these bits of the cell are all zero. That call lets
-   * the tracer regain control from a loop that only reads the clock.
+   * the tracer regain control from a loop that only reads the clock. The stub marks the call by
+   * passing the cell's address as a third argument.
    */
   readonly trapMask: number;
   /** The time that CLOCK_REALTIME shows when the cell is zero. */
@@ -122,5 +123,6 @@ export interface Architecture {
   readonly cycleCounter?: CycleCounter;
   /** Environment variables that keep libraries from using a hardware random number generator. */
   readonly environment: Readonly<Record<string, string>>;
-  assembleClockStub(stub: ClockStub): Buffer;
+  /** Returns the stub for each clock function, by the function's name in libc. */
+  assembleClockStubs(stub: ClockStub): Readonly<Record<string, Buffer>>;
 }

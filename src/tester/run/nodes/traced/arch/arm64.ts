@@ -82,50 +82,93 @@ const X8 = 8;
 const SP = 31;
 const PC = 32;
 
-/**
- * The machine code of `int clock_gettime(clockid_t w0, struct timespec *x1)`, which replaces the
- * vDSO's function (see vdso.ts). The code loads constants that `assembleClockStub` appends to it.
- */
-const CLOCK_STUB = [
-  0xd503245f, //         bti c
-  0x580002e2, //         ldr x2, cellAddress
-  0x58000304, //         ldr x4, nsPerRead
-  0xf9400043, //         ldr x3, [x2]
-  0x8b040063, //         add x3, x3, x4
-  0xf9000043, //         str x3, [x2]
-  0x580002c4, //         ldr x4, trapMask
-  0xea04007f, //         tst x3, x4
-  0x54000081, //         b.ne split
-  0xd2800e28, //         mov x8, SYS_clock_gettime
-  0xd4000001, //         svc 0
-  0xd65f03c0, //         ret
-  0x58000244, // split:  ldr x4, nsPerSecond
-  0x9ac40865, //         udiv x5, x3, x4
-  0x9b048ca6, //         msub x6, x5, x4, x3
-  0x58000224, //         ldr x4, realtimeOriginSeconds
-  0x34000080, //         cbz w0, store  ; CLOCK_REALTIME
-  0x7100141f, //         cmp w0, CLOCK_REALTIME_COARSE
-  0x54000040, //         b.eq store
-  0x580001e4, //         ldr x4, monotonicOriginSeconds
-  0x8b0400a5, // store:  add x5, x5, x4
-  0xa9001825, //         stp x5, x6, [x1]
-  0x52800000, //         mov w0, 0
-  0xd65f03c0, //         ret
-];
+/** The vDSO has no `time` on arm64. */
+function assembleClockStubs(stub: ClockStub): Readonly<Record<string, Buffer>> {
+  return {
+    // int clock_gettime(clockid_t w0, struct timespec *x1)
+    clock_gettime: assemble([
+      0xd503245f, //         bti c
+      0x71001c1f, //         cmp w0, CLOCK_BOOTTIME
+      0x54000088, //         b.hi rare
+      0x51000804, //         sub w4, w0, CLOCK_PROCESS_CPUTIME_ID
+      0x7100049f, //         cmp w4, 1  ; the two CPU clocks
+      0x54000088, //         b.hi common
+      ...callKernel(SYSCALLS.clock_gettime), // rare:
+      ...readCell(stub, SYSCALLS.clock_gettime), // common:
+      ...load(3, stub.realtimeOriginSeconds),
+      ...load(4, stub.monotonicOriginSeconds),
+      0x7100001f, //         cmp w0, CLOCK_REALTIME
+      0x7a451804, //         ccmp w0, CLOCK_REALTIME_COARSE, Z, ne
+      0x9a840064, //         csel x4, x3, x4, eq
+      0x8b0400a5, //         add x5, x5, x4
+      0xa9001825, //         stp x5, x6, [x1]
+      0x52800000, //         mov w0, 0
+      0xd65f03c0, //         ret
+    ]),
+    // int gettimeofday(struct timeval *x0, struct timezone *x1)
+    gettimeofday: assemble([
+      0xd503245f, //         bti c
+      ...readCell(stub, SYSCALLS.gettimeofday),
+      ...load(4, stub.realtimeOriginSeconds),
+      0x8b0400a5, //         add x5, x5, x4
+      0xd2807d04, //         mov x4, 1000
+      0x9ac408c6, //         udiv x6, x6, x4
+      0xb4000040, //         cbz x0, zone
+      0xa9001805, //         stp x5, x6, [x0]
+      0xb4000041, // zone:   cbz x1, done
+      0xf900003f, //         str xzr, [x1]
+      0x52800000, // done:   mov w0, 0
+      0xd65f03c0, //         ret
+    ]),
+  };
+}
 
-function assembleClockStub(stub: ClockStub): Buffer {
-  const constants = [
-    stub.cellAddress,
-    stub.nsPerRead,
-    stub.trapMask,
-    1e9,
-    stub.realtimeOriginSeconds,
-    stub.monotonicOriginSeconds,
+/**
+ * Advances the clock cell, and leaves its seconds in x5 and its nanoseconds in x6. At the end of a
+ * batch of reads, returns the result of a system call instead.
+ */
+function readCell(stub: ClockStub, syscall: number): readonly number[] {
+  return [
+    ...load(2, stub.cellAddress),
+    ...load(4, stub.nsPerRead),
+    0xf9400043, //         ldr x3, [x2]
+    0x8b040063, //         add x3, x3, x4
+    0xf9000043, //         str x3, [x2]
+    ...load(4, stub.trapMask),
+    0xea04007f, //         tst x3, x4
+    0x54000081, //         b.ne split
+    ...callKernel(syscall),
+    ...load(4, 1e9), // split:
+    0x9ac40865, //         udiv x5, x3, x4
+    0x9b048ca6, //         msub x6, x5, x4, x3
   ];
-  return Buffer.concat([
-    Buffer.from(Uint32Array.from(CLOCK_STUB).buffer),
-    Buffer.from(BigUint64Array.from(constants, BigInt).buffer),
-  ]);
+}
+
+/** Three instructions, because a system call number fits in 16 bits. */
+function callKernel(syscall: number): readonly number[] {
+  return [
+    ...load(X8, syscall),
+    0xd4000001, //         svc 0
+    0xd65f03c0, //         ret
+  ];
+}
+
+const MOVZ = 0xd2800000;
+const MOVK = 0xf2800000;
+
+/** Loads a positive constant into a register, with one instruction for every 16 bits. */
+function load(register: number, value: number): readonly number[] {
+  const instructions: number[] = [];
+  for (let part = 0, rest = value; rest > 0; part++, rest = Math.floor(rest / 2 ** 16)) {
+    instructions.push(
+      (part === 0 ? MOVZ : MOVK) | (part << 21) | ((rest % 2 ** 16) << 5) | register,
+    );
+  }
+  return instructions;
+}
+
+function assemble(instructions: readonly number[]): Buffer {
+  return Buffer.from(Uint32Array.from(instructions).buffer);
 }
 
 /**
@@ -147,5 +190,5 @@ export const ARM64: Architecture = {
     syscallInstructionBytes: 4,
   },
   environment: {},
-  assembleClockStub,
+  assembleClockStubs,
 };

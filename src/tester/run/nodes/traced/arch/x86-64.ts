@@ -118,36 +118,91 @@ const CYCLE_COUNTER: CycleCounter = {
   },
 };
 
-/**
- * Returns the machine code of `int clock_gettime(clockid_t edi, struct timespec *rsi)`. This code
- * replaces the vDSO's own `clock_gettime` (see vdso.ts).
- */
-function assembleClockStub(stub: ClockStub): Buffer {
+function assembleClockStubs(stub: ClockStub): Readonly<Record<string, Buffer>> {
+  const realtimeOrigin = immediate(stub.realtimeOriginSeconds, 4);
+  const monotonicOrigin = immediate(stub.monotonicOriginSeconds, 4);
   // prettier-ignore
-  const instructions = [
-    `48b9 ${immediate(stub.cellAddress, 8)}`,           //         mov rcx, cellAddress
-    `488301 ${immediate(stub.nsPerRead, 1)}`,           //         add qword [rcx], nsPerRead
-    "488b01",                                           //         mov rax, [rcx]
-    `a9 ${immediate(stub.trapMask, 4)}`,                //         test eax, trapMask
-    "7508",                                             //         jnz split
-    `b8 ${immediate(SYSCALLS.clock_gettime, 4)}`,       //         mov eax, SYS_clock_gettime
-    "0f05",                                             //         syscall
-    "c3",                                               //         ret
-    "31d2",                                             // split:  xor edx, edx
-    `b9 ${immediate(1e9, 4)}`,                          //         mov ecx, 1000000000
-    "48f7f1",                                           //         div rcx
-    `b9 ${immediate(stub.realtimeOriginSeconds, 4)}`,   //         mov ecx, realtimeOriginSeconds
-    "85ff",                                             //         test edi, edi  ; CLOCK_REALTIME
-    "740a",                                             //         jz store
-    "83ff05",                                           //         cmp edi, CLOCK_REALTIME_COARSE
-    "7405",                                             //         je store
-    `b9 ${immediate(stub.monotonicOriginSeconds, 4)}`,  //         mov ecx, monotonicOriginSeconds
-    "4801c8",                                           // store:  add rax, rcx
-    "488906",                                           //         mov [rsi], rax
-    "48895608",                                         //         mov [rsi+8], rdx
-    "31c0",                                             //         xor eax, eax
-    "c3",                                               //         ret
+  return {
+    // int clock_gettime(clockid_t edi, struct timespec *rsi)
+    clock_gettime: assemble([
+      "83ff07",                 //         cmp edi, CLOCK_BOOTTIME
+      "7708",                   //         ja rare
+      "8d47fe",                 //         lea eax, [rdi - CLOCK_PROCESS_CPUTIME_ID]
+      "83f801",                 //         cmp eax, 1  ; the two CPU clocks
+      "7708",                   //         ja common
+      ...callKernel(SYSCALLS.clock_gettime),      // rare:
+      ...readCell(stub, SYSCALLS.clock_gettime),  // common:
+      `b9 ${realtimeOrigin}`,   //         mov ecx, realtimeOriginSeconds
+      "85ff",                   //         test edi, edi  ; CLOCK_REALTIME
+      "740a",                   //         jz store
+      "83ff05",                 //         cmp edi, CLOCK_REALTIME_COARSE
+      "7405",                   //         je store
+      `b9 ${monotonicOrigin}`,  //         mov ecx, monotonicOriginSeconds
+      "4801c8",                 // store:  add rax, rcx
+      "488906",                 //         mov [rsi], rax
+      "48895608",               //         mov [rsi+8], rdx
+      "31c0",                   //         xor eax, eax
+      "c3",                     //         ret
+    ]),
+    // int gettimeofday(struct timeval *rdi, struct timezone *rsi)
+    gettimeofday: assemble([
+      ...readCell(stub, SYSCALLS.gettimeofday),
+      "4885ff",                 //         test rdi, rdi
+      "7416",                   //         jz zone
+      `4805 ${realtimeOrigin}`, //         add rax, realtimeOriginSeconds
+      "488907",                 //         mov [rdi], rax
+      "92",                     //         xchg eax, edx
+      "99",                     //         cdq
+      "b9 e8030000",            //         mov ecx, 1000
+      "f7f1",                   //         div ecx
+      "48894708",               //         mov [rdi+8], rax
+      "31c0",                   // zone:   xor eax, eax
+      "4885f6",                 //         test rsi, rsi
+      "7403",                   //         jz done
+      "488906",                 //         mov [rsi], rax
+      "c3",                     // done:   ret
+    ]),
+    // time_t time(time_t *rdi)
+    time: assemble([
+      ...readCell(stub, SYSCALLS.time!),
+      `4805 ${realtimeOrigin}`, //         add rax, realtimeOriginSeconds
+      "4885ff",                 //         test rdi, rdi
+      "7403",                   //         jz done
+      "488907",                 //         mov [rdi], rax
+      "c3",                     // done:   ret
+    ]),
+  };
+}
+
+/**
+ * Advances the clock cell, and leaves its seconds in rax and its nanoseconds in rdx. At the end of a
+ * batch of reads, returns the result of a system call instead.
+ */
+function readCell(stub: ClockStub, syscall: number): readonly string[] {
+  // prettier-ignore
+  return [
+    `48ba ${immediate(stub.cellAddress, 8)}`,  //         mov rdx, cellAddress
+    `488302 ${immediate(stub.nsPerRead, 1)}`,  //         add qword [rdx], nsPerRead
+    "488b02",                                  //         mov rax, [rdx]
+    `a9 ${immediate(stub.trapMask, 4)}`,       //         test eax, trapMask
+    "7508",                                    //         jnz split
+    ...callKernel(syscall),
+    "31d2",                                    // split:  xor edx, edx
+    `b9 ${immediate(1e9, 4)}`,                 //         mov ecx, 1000000000
+    "48f7f1",                                  //         div rcx
   ];
+}
+
+function callKernel(syscall: number): readonly string[] {
+  // prettier-ignore
+  return [
+    `b8 ${immediate(syscall, 4)}`,  // mov eax, syscall
+    "0f05",                         // syscall
+    "c3",                           // ret
+  ];
+}
+
+function assemble(instructions: readonly string[]): Buffer {
   return Buffer.from(instructions.join("").replaceAll(" ", ""), "hex");
 }
 
@@ -175,5 +230,5 @@ export const X86_64: Architecture = {
   // The RDRAND instruction cannot be trapped. This variable tells OpenSSL and BoringSSL (which Bun
   // uses) that the CPU lacks RDRAND.
   environment: { OPENSSL_ia32cap: "~0x4000000000000000:~0x0" },
-  assembleClockStub,
+  assembleClockStubs,
 };

@@ -6,6 +6,7 @@ import { type Thread, type Wait } from "../tracee.ts";
 import { type Handlers } from "./handler.ts";
 import {
   clockOrigin,
+  isCpuClock,
   readTime,
   TIMER_ABSTIME,
   TIMESPEC,
@@ -13,27 +14,37 @@ import {
   writeTime,
 } from "./time-structs.ts";
 
+/**
+ * Computation takes no virtual time, so a CPU clock advances only when it is read. The step is about
+ * the real duration of a traced call, so that a loop that waits for this clock ends on time.
+ */
+const CPU_NS_PER_READ = 32_000;
+
 export const CLOCK_HANDLERS: Handlers = {
   clock_gettime(thread, { clock }) {
     const { registers, process } = thread;
-    const origin = clockOrigin(registers.intArgument(0));
-    // A clock cell is a word in the process's own memory, where the tracer stores the time (see
-    // vdso.ts). If the process has a clock cell, most clock reads use the cell. The process then
-    // makes this system call only after many reads in a row, which suggests a busy-wait.
-    if (process.hasClockCell) clock.advanceBy(thread.busyWait.nextPollDelayNs());
-    writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
+    const clockId = registers.intArgument(0);
+    const address = registers.argument(1);
+    if (isCpuClock(clockId)) {
+      process.cpuTimeNs += CPU_NS_PER_READ;
+      writeTime(process.memory, address, TIMESPEC, process.cpuTimeNs);
+    } else {
+      writeTime(process.memory, address, TIMESPEC, readClock(thread, clock), clockOrigin(clockId));
+    }
     return 0;
   },
 
   gettimeofday(thread, { clock }) {
     const { registers, process } = thread;
-    const nowNs = readTrappedClock(clock);
+    const nowNs = readClock(thread, clock);
     writeTime(process.memory, registers.argument(0), TIMEVAL, nowNs, REALTIME_ORIGIN_SECONDS);
+    const zoneAddress = registers.argument(1);
+    if (zoneAddress !== 0) process.memory.writeWord(zoneAddress, 0);
     return 0;
   },
 
   time(thread, { clock }) {
-    const seconds = REALTIME_ORIGIN_SECONDS + Math.floor(readTrappedClock(clock) / 1e9);
+    const seconds = REALTIME_ORIGIN_SECONDS + Math.floor(readClock(thread, clock) / 1e9);
     const address = thread.registers.argument(0);
     if (address !== 0) thread.process.memory.writeWord(address, seconds);
     return seconds;
@@ -61,13 +72,12 @@ export const CLOCK_HANDLERS: Handlers = {
 };
 
 /**
- * Serves a clock read that has trapped into the tracer: advances the clock by the smallest step,
- * and returns the new time. This function adds no busy-wait delay, because a program that reads the
- * clock often is not necessarily waiting. For example, that delay would add a whole second to a
- * loop that calls `Date.now()` for each of a thousand items.
+ * Serves a system call that reads the clock. If a clock stub made the call, it stands for a whole
+ * batch of reads (see vdso.ts), and the thread may be busy-waiting.
  */
-export function readTrappedClock(clock: NodeClock): number {
-  clock.advanceBy(MIN_STEP_NS);
+function readClock({ registers, process, busyWait }: Thread, clock: NodeClock): number {
+  const isBatch = registers.argument(2) === process.clockCellAddress;
+  clock.advanceBy(isBatch ? busyWait.nextClockDelayNs() : MIN_STEP_NS);
   return clock.nowNs;
 }
 

@@ -16,7 +16,19 @@ export type TimeFormat = typeof TIMESPEC | typeof TIMEVAL;
 
 export const CLOCK_REALTIME = 0;
 export const CLOCK_MONOTONIC = 1;
+const CLOCK_PROCESS_CPUTIME_ID = 2;
+const CLOCK_THREAD_CPUTIME_ID = 3;
 const CLOCK_REALTIME_COARSE = 5;
+const CLOCK_REALTIME_ALARM = 8;
+const CLOCK_BOOTTIME_ALARM = 9;
+const CLOCK_TAI = 11;
+
+const WALL_CLOCKS = new Set([
+  CLOCK_REALTIME,
+  CLOCK_REALTIME_COARSE,
+  CLOCK_REALTIME_ALARM,
+  CLOCK_TAI,
+]);
 
 /**
  * Tells `clock_nanosleep`, `timer_settime` or `timerfd_settime` that the given time is absolute
@@ -26,8 +38,14 @@ export const TIMER_ABSTIME = 1;
 
 /** Returns the value of a clock at the start of the test, in seconds. */
 export function clockOrigin(clockId: number): number {
-  const isRealtime = clockId === CLOCK_REALTIME || clockId === CLOCK_REALTIME_COARSE;
-  return isRealtime ? REALTIME_ORIGIN_SECONDS : MONOTONIC_ORIGIN_SECONDS;
+  if (WALL_CLOCKS.has(clockId)) return REALTIME_ORIGIN_SECONDS;
+  if (clockId > CLOCK_BOOTTIME_ALARM) throw new InvalidArgument();
+  return MONOTONIC_ORIGIN_SECONDS;
+}
+
+/** A negative ID names the CPU clock of a given process or thread. */
+export function isCpuClock(clockId: number): boolean {
+  return clockId < 0 || clockId === CLOCK_PROCESS_CPUTIME_ID || clockId === CLOCK_THREAD_CPUTIME_ID;
 }
 
 /**
