@@ -65,6 +65,7 @@ export class ProcessTree {
   threadEnded(thread: Thread, status: number): void {
     const { process } = thread;
     this.#removeThreads((each) => each === thread);
+    this.#expectParentDeathSignals(process);
     const hasSiblings = this.threads.some((each) => each.process === process);
     if (thread.exiting === "thread" && hasSiblings) wakeChangedFutexes(this.threads);
     else this.reapProcess(process, thread.isLeader ? status : undefined);
@@ -92,6 +93,7 @@ export class ProcessTree {
     // holds for this process, so that one is free even if eddy has reached its limit on open files.
     process.close();
     const status = leaderStatus ?? reapThreadGroup(process.pid);
+    this.#expectParentDeathSignals(process);
     if (process.parent !== undefined) process.parent.mayHaveSignals = true;
     else this.exitStatus = status === NO_SUCH_THREAD ? SIGKILL : status;
   }
@@ -102,6 +104,11 @@ export class ProcessTree {
     // A process that is killed during a fork never reports its child to the tracer, so the child is
     // not in `processes`. Killing the process group kills such a child too.
     reapGroup(this.root.pid);
+  }
+
+  /** With PR_SET_PDEATHSIG, a child gets a signal when the thread that created it ends. */
+  #expectParentDeathSignals(parent: Process): void {
+    for (const child of parent.children) child.mayHaveSignals = true;
   }
 
   #addProcess(pid: number, parent: Process | undefined): Process {

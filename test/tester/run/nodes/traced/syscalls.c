@@ -24,6 +24,7 @@
 #include <sys/epoll.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/socket.h>
@@ -190,6 +191,9 @@ static void wake_with_bitsets(void) {
 static void futexes(void) {
   SHOW(futex(FUTEX_WAIT_PRIVATE, 1, NULL, 0));
   SHOW(futex(FUTEX_WAKE_PRIVATE, INT_MAX, NULL, 0));
+  for (int value = 0; value < 2; value++) {
+    SHOW(syscall(SYS_futex, &flag, FUTEX_CMP_REQUEUE_PRIVATE, 1, 1, &signal_count, value));
+  }
   SHOW(futex(FUTEX_WAIT_PRIVATE, 0, &SHORT, 0));
   SHOW(waited());
   struct timespec deadline = soon(CLOCK_REALTIME);
@@ -214,6 +218,7 @@ static void close_write_end(void) { close(ends[1]); }
 
 static void reads(void) {
   SHOW(read(ends[0], &byte, 0));
+  SHOW(read(ends[1], &byte, 1));
   later(write_byte);
   SHOW(read(ends[0], &byte, 1));
   SHOW(waited());
@@ -291,7 +296,7 @@ static void selects(void) {
   SHOW(FD_ISSET(ends[0], &readable));
   SHOW(timeout.tv_usec);
   FD_SET(ends[0], &readable);
-  timeout.tv_sec = HOUR_S;
+  timeout = (struct timeval){0, HOUR_S * 1000000L};
   later(write_byte);
 #ifdef SYS_select
   SHOW(syscall(SYS_select, ends[0] + 1, &readable, NULL, NULL, &timeout));
@@ -375,6 +380,9 @@ static void alarms(void) {
   SHOW(sigwaitinfo(&set, NULL));
   SHOW(getitimer(ITIMER_REAL, &setting));
   SHOW(setting.it_interval.tv_usec);
+  SHOW(syscall(SYS_setitimer, ITIMER_REAL, NULL, NULL));
+  getitimer(ITIMER_REAL, &setting);
+  SHOW(setting.it_interval.tv_usec | setting.it_value.tv_usec);
 }
 
 static void notify_in_thread(union sigval value) { write_byte(); }
@@ -513,6 +521,8 @@ static void random_sources(void) {
   char bytes[64];
   SHOW(getrandom(bytes, sizeof bytes, 0));
   SHOW(read(open("/dev/urandom", O_RDONLY), bytes, sizeof bytes));
+  struct iovec parts[] = {{bytes, 3}, {bytes, 0}, {bytes + 3, 5}};
+  SHOW(readv(open("/dev/urandom", O_RDONLY), parts, 3));
   SHOW(syscall(SYS_getrandom, 8, 8, 0));
 }
 
@@ -546,6 +556,32 @@ static void loopback_tcp(void) {
   SHOW(setsockopt(ends[0], IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)));
 }
 
+static void fork_dependent_child(void) {
+  int ready[2];
+  pipe(ready);
+  if (fork() == 0) {
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    write(ready[1], "x", 1);
+    pause();
+  }
+  read(ready[0], &byte, 1);
+  nanosleep(&SHORT, NULL);
+}
+
+static void parent_death(void) {
+  int status;
+  pthread_join(later(fork_dependent_child), NULL);
+  wait(&status);
+  SHOW(WTERMSIG(status));
+  if (fork() == 0) {
+    fork_dependent_child();
+    _exit(0);
+  }
+  // The pipe ends once the child and the grandchild have both exited.
+  close(ends[1]);
+  SHOW(read(ends[0], &byte, 1));
+}
+
 // The cases below, except nonblocking_output, are run only under the tracer.
 
 static void *print_name(void *name) {
@@ -555,10 +591,11 @@ static void *print_name(void *name) {
 }
 
 static void entropy(void) {
-  long values[2];
+  long values[3];
   getrandom(values, sizeof(long), 0);
   read(open("/dev/urandom", O_RDONLY), values + 1, sizeof(long));
-  printf("%ld\n%ld\n%ld\n", values[0], values[1], *(long *)getauxval(AT_RANDOM));
+  readv(open("/dev/urandom", O_RDONLY), &(struct iovec){values + 2, sizeof(long)}, 1);
+  printf("%ld\n%ld\n%ld\n%ld\n", values[0], values[1], values[2], *(long *)getauxval(AT_RANDOM));
 #ifdef __x86_64__
   fprintf(stdout, "%llu\n", __builtin_ia32_rdtsc());
 #endif
@@ -678,7 +715,7 @@ static const struct {
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
     CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output), CASE(cpu_count),
-    CASE(file_age), CASE(loopback_tcp),
+    CASE(file_age), CASE(loopback_tcp), CASE(parent_death),
 };
 
 int main(int argc, char **argv) {

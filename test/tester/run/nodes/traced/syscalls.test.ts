@@ -46,6 +46,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     "long_output",
     "nonblocking_output",
     "random_sources",
+    "parent_death",
     "loopback_tcp",
   ])("%s: behaves as on the real kernel", async (name) => {
     const real = Bun.spawnSync([program, name], { cwd: directory });
@@ -80,7 +81,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     const lines = stdout.trimEnd().split("\n");
     for (const other of [{ seed: 2 }, { name: "n1" }]) {
       const otherLines = (await run("entropy", other)).stdout.trimEnd().split("\n");
-      for (const index of [0, 1, 2, -1]) expect(otherLines.at(index)).not.toBe(lines.at(index));
+      for (const index of [0, 1, 2, 3, -1]) expect(otherLines.at(index)).not.toBe(lines.at(index));
     }
   });
 

@@ -49,8 +49,9 @@ export function setNonBlocking(fd: number): void {
   syscall(SYS.fcntl, fd, F_SETFL, constants.O_NONBLOCK);
 }
 
-export function isNonBlocking(fd: number): boolean {
-  return (syscall(SYS.fcntl, fd, F_GETFL) & constants.O_NONBLOCK) !== 0;
+/** False if a read fails at once when there is no input, with either EAGAIN or EBADF. */
+export function canReadBlock(fd: number): boolean {
+  return (syscall(SYS.fcntl, fd, F_GETFL) & (constants.O_NONBLOCK | constants.O_WRONLY)) === 0;
 }
 
 /** A file descriptor of the tracer's own process, and the poll(2) events to watch for. */

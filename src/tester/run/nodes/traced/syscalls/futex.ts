@@ -27,7 +27,7 @@ const FUTEX_PRIVATE_FLAG = 128;
 const FUTEX_CLOCK_REALTIME = 256;
 const FUTEX_BITSET_MATCH_ANY = -1;
 
-// The positions of the system call's arguments. VALUE_3 (`val3` in futex(2)) holds the bitset.
+// The positions of the system call's arguments. VALUE_3 is `val3` in futex(2).
 const ADDRESS = 0;
 const OPERATION = 1;
 const VALUE = 2;
@@ -57,6 +57,7 @@ function futex(thread: Thread, node: NodeContext): Completion | Wait {
       return wake(thread, node, registers.intArgument(VALUE), registers.intArgument(VALUE_3));
     case FUTEX_REQUEUE:
     case FUTEX_CMP_REQUEUE:
+      if (operation === FUTEX_CMP_REQUEUE && !holds(thread, VALUE_3)) return -EAGAIN;
       // Wake every waiter instead of requeueing. This is correct, because requeueing is only an
       // optimisation and futex users must tolerate spurious wake-ups.
       return wake(thread, node, Infinity, FUTEX_BITSET_MATCH_ANY);
@@ -69,10 +70,15 @@ function futex(thread: Thread, node: NodeContext): Completion | Wait {
   }
 }
 
+/** True if the futex holds the value of the argument at `index`. */
+function holds({ registers, process }: Thread, index: number): boolean {
+  return process.memory.readInt32(registers.argument(ADDRESS)) === registers.intArgument(index);
+}
+
 function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: number): number | Wait {
+  if (!holds(thread, VALUE)) return -EAGAIN;
   const address = thread.registers.argument(ADDRESS);
   const expected = thread.registers.intArgument(VALUE);
-  if (thread.process.memory.readInt32(address) !== expected) return -EAGAIN;
 
   // A wait whose deadline has already passed is really a poll. Repeated polls are delayed more and
   // more, so that a busy-wait loop cannot keep virtual time from advancing.

@@ -4,8 +4,8 @@
  */
 
 import { SYS } from "../arch/index.ts";
-import { EAGAIN, ENOSYS, LOCK_NB, POLLIN } from "../linux/constants.ts";
-import { close, isAnyReady, isNonBlocking } from "../linux/files.ts";
+import { EAGAIN, ENOSYS, LOCK_NB, POLLIN, WORD_BYTES } from "../linux/constants.ts";
+import { canReadBlock, close, isAnyReady } from "../linux/files.ts";
 import { syscall } from "../linux/libc.ts";
 import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
@@ -23,7 +23,7 @@ const LOCK_RETRY_NS = 1e6;
 
 export const IO_HANDLERS: Handlers = {
   read,
-  readv: (thread, { clock }) => whenReadable(thread, clock, false),
+  readv,
   accept: (thread, { clock }) => whenReadable(thread, clock, false),
   accept4: (thread, { clock }) => whenReadable(thread, clock, false),
   recvfrom: receive(3),
@@ -43,6 +43,25 @@ function read(thread: Thread, { clock, random }: NodeContext): Completion | Wait
   if (fd <= STDERR_FD || !isRandomDevice(copy)) return waitForInput(thread, clock, copy, false);
   close(copy);
   return writeRandomBytes(process.memory, registers.argument(1), byteCount, random);
+}
+
+function readv(thread: Thread, { clock, random }: NodeContext): Completion | Wait {
+  const { registers, process } = thread;
+  const { memory } = process;
+  const copy = process.copyFile(registers.intArgument(0));
+  if (copy === undefined) return PASS_THROUGH;
+  if (!isRandomDevice(copy)) return waitForInput(thread, clock, copy, false);
+  close(copy);
+  let total = 0;
+  for (let index = 0; index < registers.intArgument(2); index++) {
+    // A struct iovec is an address and a length.
+    const iovec = registers.argument(1) + 2 * WORD_BYTES * index;
+    const length = memory.readWord(iovec + WORD_BYTES);
+    const count = writeRandomBytes(memory, memory.readWord(iovec), length, random);
+    total += count;
+    if (count < length) break;
+  }
+  return total;
 }
 
 /** Makes the handler for a call that takes its `MSG_*` flags in the argument at `flagsIndex`. */
@@ -69,7 +88,7 @@ function waitForInput(
 ): Completion | Wait {
   const files = [{ fd: copy, events: POLLIN }];
   const isReady = isAnyReady(files);
-  if (!isReady && (neverBlocks || isNonBlocking(copy))) {
+  if (!isReady && (neverBlocks || !canReadBlock(copy))) {
     const delayNs = thread.busyWait.nextPollDelayNs();
     if (delayNs > 0) {
       return { deadlineNs: clock.nowNs + delayNs, files, onTimeout: () => PASS_THROUGH };

@@ -10,7 +10,14 @@ import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
 import { type Handlers, InvalidArgument } from "./handler.ts";
 import { readSignalSet } from "./signals.ts";
-import { readTime, type TimeFormat, TIMESPEC, TIMEVAL, writeTime } from "./time-structs.ts";
+import {
+  readTime,
+  readUnnormalisedTimeval,
+  type TimeFormat,
+  TIMESPEC,
+  TIMEVAL,
+  writeTime,
+} from "./time-structs.ts";
 
 /** The kernel's default limit on open files per process. */
 const MAX_FILES = 1024 * 1024;
@@ -68,7 +75,10 @@ function millisecondTimeout({ registers }: Thread, index: number): Timeout {
 function updatedTimeout(thread: Thread, index: number, format: TimeFormat): Timeout {
   const { memory } = thread.process;
   const address = thread.registers.argument(index);
-  const durationNs = readTime(memory, address, format);
+  const durationNs =
+    format === TIMEVAL
+      ? readUnnormalisedTimeval(memory, address)
+      : readTime(memory, address, format);
   if (durationNs === 0 || durationNs === Infinity) return { durationNs };
   return { durationNs, update: (remainingNs) => writeTime(memory, address, format, remainingNs) };
 }

@@ -66,6 +66,15 @@ export function readTime(
   return (seconds - originSeconds) * 1e9 + fractionNs;
 }
 
+/** Like `readTime`, but the fraction may exceed a second, as it may in select's timeout. */
+export function readUnnormalisedTimeval(memory: ProcessMemory, address: number): number {
+  if (address === 0) return Infinity;
+  const seconds = memory.readWord(address);
+  const microseconds = memory.readWord(address + WORD_BYTES);
+  if (seconds < 0 || microseconds < 0) throw new InvalidArgument();
+  return seconds * 1e9 + microseconds * TIMEVAL;
+}
+
 /** Writes a time given in nanoseconds since `originSeconds`. Ignores a null pointer. */
 export function writeTime(
   memory: ProcessMemory,

@@ -60,7 +60,13 @@ export const TIMER_HANDLERS: Handlers = {
     if (registers.intArgument(0) !== ITIMER_REAL) return 0;
     const timer = alarmTimer(process, timers);
     writeSetting(timer, clock, registers.argument(2), TIMEVAL);
-    arm(timer, clock, registers.argument(1), TIMEVAL, false);
+    const address = registers.argument(1);
+    if (address !== 0) {
+      arm(timer, clock, address, TIMEVAL, false);
+    } else {
+      timer.dueNs = Infinity;
+      timer.intervalNs = 0;
+    }
     return 0;
   },
 
