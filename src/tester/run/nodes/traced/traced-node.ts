@@ -43,6 +43,10 @@ const DEFAULT_ENVIRONMENT: Readonly<Record<string, string>> = {
   ...ARCH.environment,
   // .NET's debugger thread would block in the kernel, opening a FIFO.
   DOTNET_EnableDiagnostics: "0",
+  // With a second processor, Go wakes another thread for each new goroutine. A node that starts a
+  // goroutine per message then takes 1.8 times the CPU time. Unlike a fixed pool, Go cannot deadlock
+  // on one processor, because it starts another thread whenever a system call blocks.
+  GOMAXPROCS: "1",
 };
 
 /** The error code for each exit code that the launching shell uses to report a failed exec. */

@@ -99,9 +99,11 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect(Number.parseInt((await run("file_age")).stdout, 10)).toBeLessThanOrEqual(0);
   });
 
-  test("turns off .NET's debugger thread", async () => {
-    const command = ["/bin/sh", "-c", "echo $DOTNET_EnableDiagnostics"] as const;
-    expect((await trace(command, { logDirectory: directory })).stdout).toBe("0\n");
+  test("configures .NET and Go, unless the user has", async () => {
+    const command = ["/bin/sh", "-c", "echo $DOTNET_EnableDiagnostics $GOMAXPROCS"] as const;
+    const { DOTNET_EnableDiagnostics = "0", GOMAXPROCS = "1" } = process.env;
+    const { stdout } = await trace(command, { logDirectory: directory });
+    expect(stdout).toBe(`${DOTNET_EnableDiagnostics} ${GOMAXPROCS}\n`);
   });
 
   test("nodes start at different times, even without jitter", async () => {
