@@ -99,7 +99,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect(Number.parseInt((await run("file_age")).stdout, 10)).toBeLessThanOrEqual(0);
   });
 
-  test("configures .NET and Go, unless the user has", async () => {
+  test("sets default environment variables for .NET and Go", async () => {
     const command = ["/bin/sh", "-c", "echo $DOTNET_EnableDiagnostics $GOMAXPROCS"] as const;
     const { DOTNET_EnableDiagnostics = "0", GOMAXPROCS = "1" } = process.env;
     const { stdout } = await trace(command, { logDirectory: directory });
