@@ -12,6 +12,11 @@ BIN = $(DESTDIR)$(patsubst ~%,$(HOME)%,$(PREFIX))/bin
 # The lock file may be absent, because npm 12 omits it when it installs a package from git.
 LOCK := $(wildcard bun.lock)
 SOURCES := $(shell find src -name '*.ts' -o -name '*.tsx' -o -name '*.css') package.json $(LOCK) tsconfig.json
+# Most tests, and most processes that they start, end too soon to repay the cost of JIT compilation.
+# These settings delay JavaScriptCore's first two compilers and turn off the third. A one-second
+# `eddy test --virtual` then takes a third less CPU time than with only the third turned off.
+LAZY_JIT := BUN_JSC_thresholdForJITAfterWarmUp=3000 BUN_JSC_thresholdForOptimizeAfterWarmUp=10000 \
+	BUN_JSC_useFTLJIT=0
 
 .PHONY: help build demo test check fmt bench figures pictures screenshot soak dist install uninstall clean
 .DELETE_ON_ERROR:
@@ -28,9 +33,8 @@ demo: dist/eddy ## build, then run a short test of 25 nodes with partitions
 test: dist/eddy ## run the test suite
 	@# Many tests wait on child processes, so it takes eight workers to keep two cores busy.
 	@# --timings runs the slowest files first, and --no-isolate lets the files in a worker share
-	@# loaded modules, as they do under plain `bun test`. JavaScriptCore's top-tier compiler (FTL) is
-	@# turned off, because it uses CPU time and most tests end too soon to benefit from it.
-	BUN_JSC_useFTLJIT=0 $(BUN) test --parallel=8 --no-isolate --timings=test/timings.json $(ARGS)
+	@# loaded modules, as they do under plain `bun test`.
+	$(LAZY_JIT) $(BUN) test --parallel=8 --no-isolate --timings=test/timings.json $(ARGS)
 
 check: node_modules/.installed ## check types, formatting and lint rules
 	$(BUN) check
