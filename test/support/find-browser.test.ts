@@ -19,6 +19,12 @@ test("finds a browser on PATH", () => {
   expect(findBrowser({ PATH: directory }, [])).toBe(path);
 });
 
+test("prefers the headless shell to the full browser", () => {
+  install("chromium");
+  const path = install("chromium-headless-shell");
+  expect(findBrowser({ PATH: directory }, [])).toBe(path);
+});
+
 test("finds a browser in a macOS Applications directory", () => {
   const path = install("Google Chrome.app/Contents/MacOS/Google Chrome");
   expect(findBrowser({ PATH: directory }, [directory])).toBe(path);

@@ -3,7 +3,9 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 
+/** The headless shell comes first, because the tests take a quarter less CPU time in it. */
 const COMMANDS = [
+  "chromium-headless-shell",
   "chromium",
   "chromium-browser",
   "google-chrome",
