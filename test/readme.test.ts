@@ -6,11 +6,12 @@ import { dirname, join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../package.json";
 import { parseTestArgs } from "../src/cli/test/command.ts";
-import { loadProgram } from "../src/cli/test/program.ts";
+import { LIBRARY } from "../src/cli/library.ts";
+import { loadProgram } from "../src/tester/clusters/in-process/library/program.ts";
 import { wrap } from "../src/cli/text.ts";
 import { tarGz } from "../src/release/archive.ts";
-import { CHALLENGES } from "../src/tester/tester.ts";
-import { runVirtual } from "../src/tester/virtual.ts";
+import { CHALLENGES } from "../src/tester/verdict/challenge.ts";
+import { runVirtual } from "./support/runs.ts";
 import { completeOptions } from "../src/tester/workloads/test-options.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
 import { executable } from "./support/executable.ts";
@@ -90,7 +91,7 @@ test("the library manual's echo node runs as a process and on a MemoryHost", asy
   ]);
   expect(await child.exited).toBe(0);
 
-  const makeNode = await loadProgram(join(directory, "echo.ts"));
+  const makeNode = await loadProgram(join(directory, "echo.ts"), LIBRARY, console.warn);
   const host = new MemoryHost();
   makeNode(host).receive(init(["n1"]));
   expect(host.take()).toEqual([INIT_OK]);

@@ -1,21 +1,15 @@
 /** `eddy check FILE`: checks a history recorded by Maelstrom or by `eddy test`. */
 
-import {
-  CHALLENGES,
-  describeException,
-  printable,
-  WORKLOAD_NAMES,
-  type AvailabilityGoal,
-  type WorkloadName,
-} from "../tester/tester.ts";
-import {
-  BrokenInput,
-  checkFile,
-  formatResults,
-  type CheckedFile,
-  type ProgressCallback,
-} from "../tester/system.ts";
-import { reportFailure, makeCommand, describeFailure, type Command } from "./command.ts";
+import { printable } from "../tester/history/text.ts";
+import { describeException } from "../tester/run/logged-exceptions.ts";
+import { CHALLENGES } from "../tester/verdict/challenge.ts";
+import { type AvailabilityGoal } from "../tester/verdict/stats.ts";
+import { WORKLOAD_NAMES, type WorkloadName } from "../tester/workloads/index.ts";
+import { BrokenInput, checkFile, type CheckedFile } from "../tester/store/check.ts";
+import { formatResults } from "../tester/store/results.ts";
+import { type ProgressCallback } from "../tester/store/text-file.ts";
+import { describeFailure } from "../tester/errors.ts";
+import { reportFailure, makeCommand, type Command } from "./command.ts";
 import { ExitCode, exitCodeFor } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
 import { canRedraw, stderr, stdout, redraw, printOut, type Stream } from "./terminal.ts";

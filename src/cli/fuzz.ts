@@ -4,24 +4,17 @@
  */
 
 import { join } from "node:path";
-import { isSelfEvident, pluralize } from "../tester/tester.ts";
+import { fuzz, type FuzzResult } from "../tester/fuzz/fuzz.ts";
+import { openPool, type Trial } from "../tester/pool/pool.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
-import { conclude, withoutShrinking, type Conclusion } from "./fuzz/conclude.ts";
-import { type Finding, type RerunContext } from "./fuzz/confirm.ts";
-import {
-  describeTrial,
-  fuzzExitCode,
-  printResult,
-  toJson,
-  type FuzzResult,
-} from "./fuzz/output.ts";
-import { FOLLOW_UP_MS, Search, WIND_DOWN_MS } from "./fuzz/search.ts";
+import { describeTrial, fuzzExitCode, printResult, toJson } from "./fuzz/output.ts";
 import { formatOptions } from "./options.ts";
-import { openPool, type Pool, type Trial } from "./search/pool.ts";
-import { storeTrial } from "./shrink/store-trial.ts";
+import { storeTrial } from "./store.ts";
 import { openInBrowser, printErr, printOut, redraw, stderr, stdout } from "./terminal.ts";
+import { rejectUnservedWorkload } from "./test/examples.ts";
+import { type StoreOptions } from "./test/settings.ts";
 import { wrap } from "./text.ts";
 
 const HELP = `usage: eddy fuzz [options] [-- node arguments]
@@ -51,8 +44,6 @@ exit codes: 0 no failure found, 1 invalid,
             129, 130 or 143 interrupted by a signal
 `;
 
-const PROGRESS_INTERVAL_MS = 200;
-
 export const fuzzCommand: Command = async (args) => {
   try {
     const command = parseFuzzArgs(args);
@@ -60,108 +51,56 @@ export const fuzzCommand: Command = async (args) => {
       printOut(HELP);
       return ExitCode.valid;
     }
-    const { test } = command;
-    const out = test.isJson ? stderr : stdout;
-    for (const text of test.notes) printErr(`eddy fuzz: ${text}`);
+    const { output, notes, space } = command;
+    for (const text of notes) printErr(`eddy fuzz: ${text}`);
+    rejectUnservedWorkload(space.base);
     const signal = abortOnSignal();
     reraiseSigintOnExit();
-    const pool = await openPool(test, {
-      isRealTime: command.isRealTime,
-      isVirtualOnly: test.isVirtual,
-      jobs: command.jobs,
-      onFallback: note,
-    });
-    out.print(`Seed ${test.seed}`);
-    const result = await fuzz(command, pool, signal).finally(() => {
-      redraw("");
-      return pool.close();
-    });
-    printResult(out, result);
-    if (test.isJson) printOut(JSON.stringify(toJson(result)));
-    if (test.opensReport && result.path !== undefined) {
-      openInBrowser(join(result.path, "report.html"));
-    }
-    return fuzzExitCode(result);
+    const result = await search(command, signal).finally(() => redraw(""));
+    const path = result.conclusion && store(result.conclusion.trial, output.store);
+    const report = { ...result, command, path, signalExitCode: signal.reason };
+    printResult(output.isJson ? stderr : stdout, report);
+    if (output.isJson) printOut(JSON.stringify(toJson(report)));
+    if (output.opensReport && path !== undefined) openInBrowser(join(path, "report.html"));
+    return fuzzExitCode(report);
   } catch (error) {
     return reportFailure("fuzz", error);
   }
 };
 
-async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Promise<FuzzResult> {
-  const startMs = performance.now();
-  const search = new Search(command, pool, {
+async function search(command: FuzzCommand, signal: AbortSignal): Promise<FuzzResult> {
+  const { space, output, isRealTime, jobs } = command;
+  await using pool = await openPool(space.base, {
+    isRealTime,
+    isVirtualOnly: space.base.clock === "virtual",
+    jobs,
+    onFallback: note,
+    onWarning: (text) => note(`eddy fuzz: ${text}`),
+  });
+  (output.isJson ? stderr : stdout).print(`Seed ${space.base.seed}`);
+  return await fuzz(command, pool, signal, {
     onTrial(...trial) {
-      if (command.test.isVerbose) note(describeTrial(...trial));
+      if (output.isVerbose) note(describeTrial(...trial));
+    },
+    onStatus: redraw,
+    onShrinkError(error) {
+      redraw("");
+      reportFailure("fuzz", error);
     },
   });
-  const progress = setInterval(() => {
-    redraw(describeProgress(command, search, performance.now() - startMs));
-  }, PROGRESS_INTERVAL_MS);
-  await search.run(signal).finally(() => clearInterval(progress));
-  const searchMs = performance.now() - startMs;
-
-  const finding = bestFinding(search);
-  const overrunMs = Math.max(0, searchMs - command.seconds * 1000);
-  const shrinkSeconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
-  const conclusion = finding && (await shrink(finding, { command, pool, signal }, shrinkSeconds));
-  const path = conclusion && store(conclusion.trial);
-  return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
-}
-
-/**
- * Shrinks the run in which the search found a failure, and shows the progress. If the harness
- * throws an error, prints the error and returns a conclusion for the original run, so that the
- * failure can still be reported.
- */
-async function shrink(
-  finding: Finding,
-  context: RerunContext,
-  seconds: number,
-): Promise<Conclusion> {
-  try {
-    return await conclude(finding, context, seconds, (text) => {
-      redraw(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
-    });
-  } catch (error) {
-    redraw("");
-    reportFailure("fuzz", error);
-    return withoutShrinking(finding);
-  }
 }
 
 /**
  * Saves a run in the store and returns the run's directory. If saving fails, prints the error and
  * returns undefined, so that the search's finding can still be reported.
  */
-function store(trial: Trial): string | undefined {
+function store(trial: Trial, options: StoreOptions): string | undefined {
   try {
-    return storeTrial(trial);
+    return storeTrial(trial, options);
   } catch (error) {
-    redraw("");
     reportFailure("fuzz", error);
     return undefined;
   }
-}
-
-/**
- * Chooses the failure to report. The first choice is the search's `finding`, unless that finding
- * only shows that the nodes converge slowly. The second choice is a `pending` failure, which the
- * search had no time to confirm. Such a failure qualifies only if a single occurrence proves a bug,
- * as it does for a wrong result. The last choice is a finding of slow convergence.
- */
-function bestFinding({ finding, pending }: Search): Finding | undefined {
-  if (finding !== undefined && finding.status !== "slow") return finding;
-  const evident = pending.find(({ failure }) => isSelfEvident(failure));
-  return evident === undefined ? finding : { ...evident, status: "seen-once" };
-}
-
-function describeProgress({ seconds }: FuzzCommand, search: Search, elapsedMs: number): string {
-  const [suspect] = search.pending;
-  const effort = `${pluralize(search.coverage.runCount, "run")}, ${Math.floor(elapsedMs / 1000)} of ${seconds} s`;
-  if (suspect !== undefined) {
-    return `${effort}: confirming run ${suspect.runNumber} (${suspect.failure.title})`;
-  }
-  return search.finding?.status === "slow" ? `${effort}: slow convergence so far` : effort;
 }
 
 /** Clears the status line, then prints a line on stderr. */

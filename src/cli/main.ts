@@ -1,11 +1,11 @@
 /** Command-line entry point: dispatches to a command. Without a command, runs the built-in node. */
 
 import { description } from "../../package.json";
+import { isScriptPath } from "../tester/clusters/in-process/library/scripts.ts";
 import { type Command } from "./command.ts";
 import { ExitCode, runInWorker } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";
 import { formatOptions } from "./options.ts";
-import { isScriptPath } from "./scripts.ts";
 import { runStdioNode } from "./stdio-node.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { wrap } from "./text.ts";
@@ -22,7 +22,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["shrink", async (args) => (await import("./shrink.ts")).shrinkCommand(args)],
   ["play", async (args) => (await import("./play.ts")).playCommand(args)],
   ["compare", async (args) => (await import("./compare.ts")).compareCommand(args)],
-  ["search-worker", async (args) => (await import("./search/worker.ts")).workerCommand(args)],
+  ["search-worker", async (args) => (await import("./worker.ts")).workerCommand(args)],
 ]);
 
 /** Runs the command line and exits. `args` excludes the executable's name. */

@@ -6,7 +6,7 @@
 import { NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 import { SERVED_WORKLOADS } from "../broadcast/server.ts";
 import { DEFAULT_STRATEGY, STRATEGIES, STRATEGY_NAMES } from "../broadcast/strategies/index.ts";
-import { LOG_LEVELS, type LogLevel } from "../node/host.ts";
+import { LOG_LEVELS, type LogLevel, DEFAULT_LOG_LEVEL } from "../node/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
 import {
   parseOptions,
@@ -16,7 +16,6 @@ import {
   enable,
   type Option,
 } from "./options.ts";
-import { DEFAULT_LOG_LEVEL } from "./stdio-node.ts";
 import { integer, number, oneOf, anyString, UsageError } from "./option-values.ts";
 
 /** The limit on `--flush-ms`. A value of more than an hour is almost certainly a typo. */

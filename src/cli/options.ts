@@ -14,8 +14,6 @@ export interface OptionBehaviour<Settings> {
    * If true, the values of a repeated option are joined with commas. Otherwise the last value wins.
    */
   readonly isList?: boolean;
-  /** If true, the option is left out of the printed command that reproduces a test. */
-  readonly omitFromRepeat?: boolean;
   /**
    * Applies the option to `settings`. `input` is the option's value, or "" for a flag, and `option`
    * is the option's name. Throws a UsageError on invalid input.
@@ -58,6 +56,22 @@ export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
     default: defaults[field],
     set: (settings, input, option) => {
       settings[field] = parse(option, input);
+    },
+  });
+}
+
+/** Like `fieldSetter`, but for the fields of the object `settings[part]`. */
+export function partSetter<Settings, Part extends keyof Settings>(
+  part: Part,
+  defaults: Partial<Settings[Part]>,
+) {
+  return <Field extends keyof Settings[Part]>(
+    field: Field,
+    parse: Parser<NonNullable<Settings[Part][Field]>>,
+  ): OptionBehaviour<Settings> => ({
+    default: defaults[field],
+    set: (settings, input, option) => {
+      settings[part][field] = parse(option, input);
     },
   });
 }

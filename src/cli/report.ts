@@ -2,9 +2,12 @@
 
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { NO_OBSERVATIONS, toRunRecord, type CheckedRun } from "../tester/tester.ts";
+import { type CheckedRun } from "../tester/verdict/checked-run.ts";
+import { NO_OBSERVATIONS, toRunRecord } from "../tester/verdict/run-record.ts";
 import { getErrorMessage } from "../node/errors.ts";
-import { checkFile, findFile, readUtf8, replaceText, writeHistory } from "../tester/system.ts";
+import { checkFile } from "../tester/store/check.ts";
+import { writeHistory } from "../tester/store/run-writer.ts";
+import { findFile, readUtf8, replaceText } from "../tester/store/text-file.ts";
 import {
   truncateJournal,
   countSendAndRecvEvents,

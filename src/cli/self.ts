@@ -1,14 +1,7 @@
-/** Command lines that invoke this executable. They spawn nodes or are shown to the user. */
+/** Formats command lines that invoke this executable, to be shown to the user. */
 
 import { basename, relative, resolve } from "node:path";
-import { shellQuote } from "../tester/tester.ts";
-
-/**
- * The command that starts the built-in node: the compiled executable, or Bun with the entry script.
- */
-export function nodeCommand(): readonly [path: string, ...args: string[]] {
-  return Bun.isStandaloneExecutable ? [process.execPath] : [process.execPath, Bun.main];
-}
+import { shellQuote } from "../tester/history/text.ts";
 
 /** Formats an eddy invocation that can be pasted into a shell. */
 export function formatCommandLine(args: readonly string[]): string {

@@ -2,27 +2,33 @@
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { toExperiment } from "../play/experiment.ts";
 import { formatFragment } from "../play/url-fragment.ts";
-import { failuresIn, shellQuote } from "../tester/tester.ts";
-import { checkFile } from "../tester/system.ts";
+import { shellQuote } from "../tester/history/text.ts";
+import { openPool } from "../tester/pool/pool.ts";
+import { failuresIn } from "../tester/shrink/failure.ts";
+import { shrink, type FailedRun, type NotShrunk, type Shrunk } from "../tester/shrink/shrink.ts";
+import { type RunSpec } from "../tester/spec.ts";
+import { checkFile } from "../tester/store/check.ts";
+import { HISTORY_FORMATS, type HistoryFormat } from "../tester/store/run-writer.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
-import { parseNodeArgs } from "./node.ts";
+import { number, oneOf, UsageError } from "./option-values.ts";
 import { formatOptions, defineOption, enable, fieldSetter, type Option } from "./options.ts";
+import { playArgGroups } from "./play/arguments.ts";
 import { formatCommandLine } from "./self.ts";
-import { openPool, withClock } from "./search/pool.ts";
-import { parseRecordedArgs, testArgs } from "./shrink/plan-command.ts";
-import { shrinkRun, type Shrunk } from "./shrink/shrink-run.ts";
-import { storeTrial } from "./shrink/store-trial.ts";
+import { storeTrial } from "./store.ts";
 import { stdout, redraw, printErr, printOut } from "./terminal.ts";
-import { usesBuiltInNode } from "./test/built-in-node.ts";
-import { DEFAULTS, type TestCommand } from "./test/settings.ts";
+import { parseTestArgs } from "./test/command.ts";
+import { HISTORY_HELP } from "./test/options.ts";
+import { formatTestCommand } from "./test/repeat.ts";
+import { DEFAULT_STORE, type StoreOptions } from "./test/settings.ts";
 import { wrap } from "./text.ts";
-import { number, UsageError } from "./option-values.ts";
 
 interface ShrinkSettings {
   seconds?: number;
   isRealTime?: boolean;
+  historyFormat?: HistoryFormat;
 }
 
 const set = fieldSetter<ShrinkSettings>({ seconds: 60 });
@@ -34,6 +40,10 @@ const OPTIONS: readonly Option<ShrinkSettings>[] = [
     set("seconds", number(1, Infinity, "seconds")),
   ),
   defineOption("--real-time", "do not use virtual time", set("isRealTime", enable)),
+  defineOption("--history FORMAT", HISTORY_HELP, {
+    ...set("historyFormat", oneOf(HISTORY_FORMATS)),
+    default: "as in the original run",
+  }),
 ];
 
 const HELP = `usage: eddy shrink [options] [DIR]
@@ -44,7 +54,7 @@ Prints the steps of the minimal run, the messages that those steps caused, and a
 command that reproduces the failure. Ctrl+C stops the search and reports the
 smallest failing run found so far.
 
-${formatOptions(OPTIONS, 18)}
+${formatOptions(OPTIONS, 20)}
 
 exit codes: 0 success or nothing to shrink, 2 no smaller failing run found,
             3 no recorded run found, or a test ended with an error,
@@ -52,13 +62,13 @@ exit codes: 0 success or nothing to shrink, 2 no smaller failing run found,
             129, 130 or 143 interrupted by a signal
 `;
 
-export const shrinkCommand: Command = makeCommand("shrink", HELP, OPTIONS, shrink);
+export const shrinkCommand: Command = makeCommand("shrink", HELP, OPTIONS, shrinkStoredRun);
 
-async function shrink(
-  { seconds = 60, isRealTime }: ShrinkSettings,
+async function shrinkStoredRun(
+  settings: ShrinkSettings,
   positionals: readonly string[],
 ): Promise<number> {
-  const [directory = DEFAULTS.storeDir, ...extra] = positionals;
+  const [directory = DEFAULT_STORE.directory, ...extra] = positionals;
   if (extra.length > 0) throw new UsageError("expected at most one run directory");
   if (positionals.length === 0 && !existsSync(directory)) {
     throw new UsageError(
@@ -87,12 +97,10 @@ async function shrink(
   process.chdir(test.folder);
   const signal = abortOnSignal();
   // Skip the first recorded argument, which is the subcommand, "test".
-  const command = parseRecordedArgs(test.args.slice(1));
-  const pool = await openPool(command, { isRealTime, onFallback });
-  const result = await shrinkRun(
-    { command, checked: check, failures },
-    { pool, seconds, signal, progress: redraw, onFallback },
-  ).finally(() => pool.close());
+  const command = parseTestArgs(test.args.slice(1));
+  if (command === undefined) throw new Error("Unexpected --help in a recorded command line");
+  const { spec, output } = command;
+  const result = await search({ spec, history: check.history, failures }, settings, signal);
   redraw("");
   if (!("plan" in result)) {
     printOut(wrap(result.text));
@@ -101,11 +109,22 @@ async function shrink(
   const { title, summary, paragraphs, trial } = result;
   printOut(stdout.paint("failure", wrap(`Invalid: ${title} (${summary})`)));
   printOut(`\n${paragraphs.map(wrap).join("\n\n")}`);
-  printFollowUps(result, storeTrial(trial), originalCwd);
+  const { historyFormat = output.store.historyFormat } = settings;
+  const store = { ...output.store, historyFormat };
+  printFollowUps(result, store, storeTrial(trial, store), originalCwd);
   return signal.reason ?? ExitCode.valid;
 }
 
-function onFallback(line: string): void {
+async function search(
+  run: FailedRun,
+  { seconds = 60, isRealTime }: ShrinkSettings,
+  signal: AbortSignal,
+): Promise<Shrunk | NotShrunk> {
+  await using pool = await openPool(run.spec, { isRealTime, onFallback: note, onWarning: note });
+  return await shrink(run, { pool, seconds, signal, progress: redraw, onFallback: note });
+}
+
+function note(line: string): void {
   redraw("");
   printErr(`eddy shrink: ${line}`);
 }
@@ -118,18 +137,23 @@ const NOTHING_TO_SHRINK =
  * Prints how to reproduce and inspect the minimal run. The paths of the report and the diagram are
  * relative to `originalCwd` if the files are inside that directory, and absolute otherwise.
  */
-function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: string): void {
-  const { command, reproduceArgs, needsRealTime } = shrunk;
+function printFollowUps(
+  shrunk: Shrunk,
+  store: StoreOptions,
+  runDirectory: string,
+  originalCwd: string,
+): void {
+  const { reproduction, needsRealTime } = shrunk;
+  const { spec } = reproduction;
   const cwd = process.cwd();
   const cdPrefix = cwd === originalCwd ? "" : `cd ${shellQuote(cwd)} && `;
   const relativePath = relative(originalCwd, resolve(runDirectory));
   const path = relativePath.startsWith("..") ? resolve(runDirectory) : relativePath;
-  printOut(`\nReproduce: ${cdPrefix}${formatCommandLine(reproduceArgs)}`);
+  printOut(`\nReproduce: ${cdPrefix}${formatTestCommand(reproduction, store)}`);
   printOut(`Report:    ${join(path, "report.html")}`);
   printOut(`Diagram:   ${join(path, "messages.svg")}`);
-  const playArgs = usesBuiltInNode(command)
-    ? playLinkArgs(command)
-    : [...(needsRealTime ? ["--real-time"] : []), ...testArgs(withClock(command, "real")).slice(1)];
+  const playArgs =
+    spec.node.kind === "built-in" ? playLinkArgs(spec) : playArgGroups(spec, needsRealTime).flat();
   if (playArgs.length === 0) return;
   printOut(`Play:      ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
 }
@@ -139,11 +163,7 @@ function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: strin
  * argument: a URL fragment that encodes the run's settings. Returns an empty list if the playground
  * cannot replay the run.
  */
-function playLinkArgs(command: TestCommand): readonly string[] {
-  const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;
-  if (workload !== "broadcast" || !isVirtual || bin !== undefined) return [];
-  const node = parseNodeArgs(nodeArgs)?.node;
-  if (node === undefined) return [];
-  const overrides = { nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
-  return [`#${formatFragment({ ...command, ...overrides, ...node })}`];
+function playLinkArgs(spec: RunSpec): readonly string[] {
+  if (spec.workload !== "broadcast" || spec.clock === "real") return [];
+  return [`#${formatFragment(toExperiment(spec))}`];
 }

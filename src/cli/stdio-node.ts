@@ -1,17 +1,11 @@
 /** `eddy` without a command: runs a node on stdin and stdout. */
 
 import { writeSync } from "node:fs";
-import { type LogLevel } from "../node/host.ts";
+import { DEFAULT_LOG_LEVEL, type LogLevel } from "../node/host.ts";
 import { StdioHost } from "../node/stdio/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
 import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 import { isatty } from "./tty.ts";
-
-/**
- * By default a node logs only warnings and errors. Logging every Maelstrom message would take
- * longer than handling the messages.
- */
-export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
 const INTERACTIVE_HINT = `eddy is running as a Maelstrom node and reading one JSON message per line from
 stdin. Press Ctrl+D to exit. To test this node, or your own:

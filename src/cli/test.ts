@@ -1,18 +1,22 @@
 /** `eddy test`: runs a Maelstrom test against any node, in real or virtual time. */
 
-import { CHALLENGES } from "../tester/tester.ts";
+import { toArgs } from "../tester/args.ts";
+import { openBackend } from "../tester/backends.ts";
+import { completeSpec } from "../tester/spec.ts";
+import { CHALLENGES } from "../tester/verdict/challenge.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
+import { LIBRARY } from "./library.ts";
 import { formatOptions } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { parseTestArgs } from "./test/command.ts";
-import { makeInstance } from "./test/instance.ts";
+import { rejectUnservedWorkload } from "./test/examples.ts";
 import { COMMON_OPTIONS, SECTIONS } from "./test/options.ts";
-import { executeTest } from "./test/execute.ts";
-import { makeRunner } from "./test/runner.ts";
+import { runNthTest } from "./test/run.ts";
 import { formatTable } from "./text.ts";
 
-const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, args, limits }) => {
+const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, limits }) => {
+  const args = toArgs({ ...completeSpec({ challenge: name }), challenge: undefined }, []);
   const preset = `${title}: ${args.join(" ")}`;
   if (limits === undefined) return [name, preset] as const;
   const { serverMessagesPerOperation, medianLatencyMs, maxLatencyMs } = limits;
@@ -56,16 +60,21 @@ export const testCommand: Command = async (args) => {
       printOut(HELP);
       return ExitCode.valid;
     }
-    const runner = await makeRunner(command);
-    for (const text of command.notes) printErr(`eddy test: ${text}`);
+    rejectUnservedWorkload(command.spec);
+    const backend = await openBackend(command.spec, { library: LIBRARY, onWarning: note });
+    command.notes.forEach(note);
     const signal = abortOnSignal();
     reraiseSigintOnExit();
     let exitCode: number = ExitCode.valid;
     for (let index = 1; index <= command.testCount && exitCode === ExitCode.valid; index++) {
-      exitCode = await executeTest(makeInstance(command, index), runner, signal);
+      exitCode = await runNthTest(command, index, backend, signal);
     }
     return exitCode;
   } catch (error) {
     return reportFailure("test", error);
   }
 };
+
+function note(text: string): void {
+  printErr(`eddy test: ${text}`);
+}

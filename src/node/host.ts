@@ -3,6 +3,9 @@
 export const LOG_LEVELS = ["error", "warn", "info", "debug"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
+/** Logging every Maelstrom message would take longer than handling the messages. */
+export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
+
 /** Provides a node with IO, time and randomness. */
 export interface Host {
   /** Monotonic time in milliseconds, possibly fractional, from an arbitrary origin. */

@@ -1,22 +1,24 @@
 /**
- * An experiment is an immutable description of a run in the web UI. The SETTINGS table is used to
- * generate the experiment's URL encoding, the settings form and the equivalent `eddy test` command.
+ * An experiment is the state of the playground's settings form: the parts of a `RunSpec` that the
+ * page can edit and share. The SETTINGS table generates both the form and the URL encoding.
  *
  * An experiment can compare two strategies. A "contender" is a copy of the experiment that has just
  * one of those strategies.
  */
 
-import {
-  FAULTS,
-  formatScenario,
-  LATENCY_DISTRIBUTIONS,
-  TOPOLOGIES,
-  type FaultName,
-  type LatencyDistribution,
-  type Scenario,
-  type TopologyName,
-} from "../tester/tester.ts";
 import { STRATEGIES, STRATEGY_NAMES, type StrategyName } from "../broadcast/strategies/index.ts";
+import { FAULTS, type FaultName } from "../tester/run/faults/kinds.ts";
+import { type Scenario } from "../tester/run/faults/scenario.ts";
+import { LATENCY_DISTRIBUTIONS, type LatencyDistribution } from "../tester/run/network.ts";
+import { TOPOLOGIES, type TopologyName } from "../tester/run/options.ts";
+import {
+  builtInNode,
+  completeSpec,
+  DEFAULT_SPEC,
+  type BuiltInNode,
+  type RunSpec,
+} from "../tester/spec.ts";
+import { nodeNames } from "../tester/workloads/test-options.ts";
 
 export interface Experiment extends Settings {
   /** Scripted faults and requests, each at a given time. */
@@ -107,20 +109,17 @@ interface FieldOptions {
 export interface Setting<Value> extends Codec<Value>, FieldOptions {
   /** The name of the URL parameter. Shared URLs depend on the name, so it must never change. */
   readonly key: string;
-  /** The command-line flag that sets the value, either in `eddy test` or in the node under test. */
-  readonly option: string;
   /** The label of the form field. */
   readonly label: string;
 }
 
 function defineSetting<Value>(
   key: string,
-  option: string,
   label: string,
   codec: Codec<Value>,
   extras: FieldOptions = {},
 ): Setting<Value> {
-  return { key, option, label, ...codec, ...extras };
+  return { key, label, ...codec, ...extras };
 }
 
 const STRATEGY = choice(STRATEGY_NAMES, (name) => `${name}: ${STRATEGIES[name].summary}`);
@@ -156,58 +155,45 @@ type Table = { readonly [Name in keyof Settings]-?: Setting<NonNullable<Settings
  * display.
  */
 export const SETTINGS: Table = {
-  strategy: defineSetting("strategy", "--strategy", "Strategy", FIRST_STRATEGY),
-  flushMs: defineSetting("flush", "--flush-ms", "Batch window", FLUSH_MS, {
+  strategy: defineSetting("strategy", "Strategy", FIRST_STRATEGY),
+  flushMs: defineSetting("flush", "Batch window", FLUSH_MS, {
     unit: "ms",
     ...TREE_ONLY,
   }),
-  fanout: defineSetting("fanout", "--fanout", "Fanout", FANOUT, TREE_ONLY),
-  versus: defineSetting("versus", "--strategy", "Compare with", VERSUS),
-  versusFlushMs: defineSetting("versus-flush", "--flush-ms", "Batch window", FLUSH_MS, {
+  fanout: defineSetting("fanout", "Fanout", FANOUT, TREE_ONLY),
+  versus: defineSetting("versus", "Compare with", VERSUS),
+  versusFlushMs: defineSetting("versus-flush", "Batch window", FLUSH_MS, {
     unit: "ms",
     ...VERSUS_TREE_ONLY,
   }),
-  versusFanout: defineSetting("versus-fanout", "--fanout", "Fanout", FANOUT, VERSUS_TREE_ONLY),
-  nodeCount: defineSetting("nodes", "--node-count", "Nodes", wholeNumber(1, 200)),
-  topology: defineSetting("topology", "--topology", "Topology", choice(TOPOLOGIES), {
+  versusFanout: defineSetting("versus-fanout", "Fanout", FANOUT, VERSUS_TREE_ONLY),
+  nodeCount: defineSetting("nodes", "Nodes", wholeNumber(1, 200)),
+  topology: defineSetting("topology", "Topology", choice(TOPOLOGIES), {
     hint: "Which nodes are neighbours. The direct and tree strategies ignore it",
   }),
-  latencyMs: defineSetting("latency", "--latency", "Network latency", number(0, 10_000), {
+  latencyMs: defineSetting("latency", "Network latency", number(0, 10_000), {
     unit: "ms",
   }),
   latencyDistribution: defineSetting(
     "distribution",
-    "--latency-dist",
     "Distribution",
     choice(LATENCY_DISTRIBUTIONS),
     { hint: "How latency varies from message to message" },
   ),
-  rate: defineSetting("rate", "--rate", "Rate", number(0, 1000), { unit: "operations per second" }),
-  timeLimitSeconds: defineSetting(
-    "time",
-    "--time-limit",
-    "Time limit",
-    wholeNumber(1, MAX_TIME_LIMIT_SECONDS),
-    {
-      unit: "s",
-    },
-  ),
-  recoverySeconds: defineSetting("recovery", "--recovery", "Recovery", number(0, 60), {
+  rate: defineSetting("rate", "Rate", number(0, 1000), { unit: "operations per second" }),
+  timeLimitSeconds: defineSetting("time", "Time limit", wholeNumber(1, MAX_TIME_LIMIT_SECONDS), {
+    unit: "s",
+  }),
+  recoverySeconds: defineSetting("recovery", "Recovery", number(0, 60), {
     unit: "s without faults",
   }),
-  hasDisks: defineSetting("disks", "--durable", "", DISKS),
-  seed: defineSetting("seed", "--seed", "Random seed", wholeNumber(0, Number.MAX_SAFE_INTEGER)),
-  faults: defineSetting("faults", "--nemesis", "Random faults", subsetOf(FAULTS)),
-  nemesisIntervalSeconds: defineSetting(
-    "interval",
-    "--nemesis-interval",
-    "every",
-    number(0.1, 60),
-    {
-      unit: "s on average",
-      applies: ({ faults = [] }) => faults.length > 0,
-    },
-  ),
+  hasDisks: defineSetting("disks", "", DISKS),
+  seed: defineSetting("seed", "Random seed", wholeNumber(0, Number.MAX_SAFE_INTEGER)),
+  faults: defineSetting("faults", "Random faults", subsetOf(FAULTS)),
+  nemesisIntervalSeconds: defineSetting("interval", "every", number(0.1, 60), {
+    unit: "s on average",
+    applies: ({ faults = [] }) => faults.length > 0,
+  }),
 };
 
 export function number(min: number, max: number, step: 1 | "any" = "any"): Codec<number> {
@@ -261,33 +247,39 @@ export function formatSettings(
   });
 }
 
-/** Returns the eddy arguments that reproduce a contender's run on the command line. */
-export function commandArgs(contender: Experiment): readonly string[] {
-  return ["test", "--virtual", ...testArgs(contender), "--", ...formatOptions(contender, true)];
+/** Returns the run of a contender that uses one of eddy's strategies. */
+export function toSpec(contender: Experiment): RunSpec & { readonly node: BuiltInNode } {
+  const { strategy, flushMs, fanout } = contender;
+  if (strategy === OWN) throw new Error("Running your own node requires eddy play --bin");
+  const node = builtInNode(strategy === "tree" ? { strategy, flushMs, fanout } : { strategy });
+  return { ...completeSpec(experimentFields(contender)), node, clock: "virtual" };
 }
 
-/**
- * Returns the `eddy test` options for the cluster, load and faults. The options that are passed to
- * the node under test are omitted.
- */
-export function testArgs({ steps, ...contender }: Experiment): readonly string[] {
-  const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];
-  return [...formatOptions(contender, false), ...scenario];
+/** Returns the fields of a spec that an experiment sets, apart from the node. */
+export function experimentFields(experiment: Experiment): Partial<RunSpec> {
+  const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = experiment;
+  const { nodeCount, recoverySeconds, faults, hasDisks, steps } = experiment;
+  return {
+    nodes: nodeNames(nodeCount),
+    topology,
+    latencyMs,
+    latencyDistribution,
+    rate,
+    timeLimitSeconds,
+    recoverySeconds,
+    seed,
+    faults,
+    nemesisIntervalSeconds: (faults.length > 0 ? experiment : DEFAULT_SPEC).nemesisIntervalSeconds,
+    isDurable: hasDisks,
+    scenario: steps,
+  };
 }
 
-/** The settings that are passed to the node under test, and not to `eddy test`. */
-const NODE_SETTINGS: ReadonlySet<unknown> = new Set([
-  SETTINGS.strategy,
-  SETTINGS.flushMs,
-  SETTINGS.fanout,
-]);
-
-function formatOptions(values: Partial<Settings>, forNode: boolean): readonly string[] {
-  return formatSettings(values)
-    .filter(([setting]) => NODE_SETTINGS.has(setting) === forNode)
-    .flatMap(([{ option }, text]) =>
-      option === SETTINGS.hasDisks.option ? option : [option, text],
-    );
+/** The inverse of `toSpec`, as far as an experiment can express the spec. */
+export function toExperiment(spec: RunSpec): Experiment {
+  const { node, nodes, isDurable, scenario } = spec;
+  const strategy = node.kind === "built-in" ? node.options : ({ strategy: OWN } as const);
+  return { ...spec, ...strategy, nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
 }
 
 /** Returns a display name such as "tree, 500 ms window". */

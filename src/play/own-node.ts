@@ -3,14 +3,11 @@
  * server.
  */
 
-import {
-  parseScenario,
-  getWorkload,
-  type FailureKind,
-  type RunRecord,
-  type Scenario,
-  type WorkloadName,
-} from "../tester/tester.ts";
+import { parseScenario, type Scenario } from "../tester/run/faults/scenario.ts";
+import { type RunRecord } from "../tester/verdict/run-record.ts";
+import { type FailureKind } from "../tester/workloads/failure.ts";
+import { getWorkload, type WorkloadName } from "../tester/workloads/index.ts";
+import { type ClockKind } from "../tester/spec.ts";
 import { type Run } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
@@ -36,8 +33,6 @@ export interface OwnNode {
   /** Tells the user how to trigger another run. */
   readonly rerunHint: string;
 }
-
-export type ClockKind = "real" | "virtual";
 
 /** A notice that the server could not use virtual time, and has fallen back to real time. */
 export interface Fallback {

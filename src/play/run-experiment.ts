@@ -1,24 +1,14 @@
 /** Runs an experiment in virtual time and builds the model that the viewer displays. */
 
-import {
-  summarizeVerdict,
-  summaryWithoutVerdict,
-  makeBodyFilter,
-  completeOptions,
-  toJournalTime,
-  checkHistory,
-  nodeNames,
-  toRunRecord,
-  describeIncidents,
-  runVirtual,
-  type NodeFactory,
-  type NetworkObserver,
-  type TestOptions,
-} from "../tester/tester.ts";
-import { makeNode } from "../broadcast/make-node.ts";
+import { builtInBackend } from "../tester/clusters/in-process/backend.ts";
+import { execute } from "../tester/execute.ts";
+import { type NetworkObserver } from "../tester/run/network.ts";
+import { makeBodyFilter, toJournalTime } from "../tester/store/journal.ts";
+import { toRunRecord } from "../tester/verdict/run-record.ts";
+import { summaryWithoutVerdict } from "../tester/verdict/summary.ts";
 import { makeMessageReader } from "../view/run/messages.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
-import { OWN, type Experiment } from "./experiment.ts";
+import { toSpec, type Experiment } from "./experiment.ts";
 
 /**
  * The default limit on a run's network events (send, recv and drop). Reaching the limit takes a few
@@ -48,9 +38,7 @@ interface PlayOptions {
  */
 export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
   const { maxEvents = MAX_EVENTS, onProgress, challenge } = options;
-  const { strategy, flushMs, fanout, hasDisks } = experiment;
-  if (strategy === OWN) throw new Error("Running your own node requires eddy play --bin");
-  const test = toTestOptions(experiment);
+  const spec = toSpec(experiment);
   const reader = makeMessageReader();
   const keepsBody = makeBodyFilter();
   let eventCount = 0;
@@ -73,49 +61,14 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     if (++eventCount % EVENTS_PER_PROGRESS_REPORT === 0) onProgress?.(timeMs);
     if (eventCount >= maxEvents) stop.abort();
   };
-  const makeProgram: NodeFactory = (host) => makeNode(host, { strategy, flushMs, fanout });
-  const outcome = await runVirtual(test, makeProgram, {
-    observer: { network },
-    signal: stop.signal,
-    stormMessages: Infinity,
-    hasDisks,
-  });
-  const { end, durationMs, history } = outcome;
-  const judgedWith = { ...test, ...outcome, isDurable: hasDisks };
-  const run = {
-    end,
-    judgedWith,
-    challenge,
-    remarks: describeIncidents(outcome),
-    originMs: outcome.originMs,
-  };
-  if (end === "complete") {
-    const verdict = checkHistory(history, judgedWith);
-    const summary = summarizeVerdict(verdict);
-    return makeRun(toRunRecord(strategy, { run, history, verdict, summary }), reader);
-  }
+  const backend = builtInBackend(spec.node, spec.isDurable);
+  const result = await execute(spec, backend, { observer: { network }, signal: stop.signal });
+  const { end, durationMs } = result.outcome;
   const tooLong =
     `The test was stopped after ${(durationMs / 1000).toFixed(1)} s, so there is no verdict. ` +
     "It produced too many messages to display.";
-  const summary = summaryWithoutVerdict(end, end === "aborted" ? tooLong : undefined);
-  return makeRun(toRunRecord(strategy, { run, history, summary }), reader);
-}
-
-/** Returns the test options that the equivalent `eddy test` command would use. */
-export function toTestOptions(experiment: Experiment): TestOptions {
-  const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = experiment;
-  const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = experiment;
-  return completeOptions({
-    nodes: nodeNames(nodeCount),
-    topology,
-    latencyMs,
-    latencyDistribution,
-    rate,
-    timeLimitSeconds,
-    recoverySeconds,
-    seed,
-    faults,
-    ...(faults.length > 0 && { nemesisIntervalSeconds }),
-    scenario: steps,
-  });
+  const summary = end === "aborted" ? summaryWithoutVerdict(end, tooLong) : result.summary;
+  // The page has its own form for the settings.
+  const run = { ...result.run, challenge, settings: [] };
+  return makeRun(toRunRecord(experiment.strategy, { ...result, run, summary }), reader);
 }

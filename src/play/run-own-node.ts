@@ -3,18 +3,19 @@
  * the viewer displays.
  */
 
-import { formatList, getWorkload } from "../tester/tester.ts";
+import { formatList } from "../tester/history/text.ts";
+import { getWorkload } from "../tester/workloads/index.ts";
 import { makeJournalReader } from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 import {
   DISCONNECTED,
   streamUpdates,
-  type ClockKind,
   type OwnNode,
   type OwnRun,
   type ServerUpdate,
 } from "./own-node.ts";
+import { type ClockKind } from "../tester/spec.ts";
 import { describeShortRecovery, chooseRecheck } from "./recheck.ts";
 import { formatFragment } from "./url-fragment.ts";
 

@@ -7,13 +7,8 @@ import { type Run } from "../view/run/run.ts";
 import { countMissing } from "./answers.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 import { type Lesson } from "./lessons.ts";
-import {
-  type ClockKind,
-  type Fallback,
-  type OwnNode,
-  type ShownRun,
-  type ShrinkResult,
-} from "./own-node.ts";
+import { type Fallback, type OwnNode, type ShownRun, type ShrinkResult } from "./own-node.ts";
+import { type ClockKind } from "../tester/spec.ts";
 import { formatFragment, formatPageFragment, parseFragment } from "./url-fragment.ts";
 
 export interface AppState extends Environment {

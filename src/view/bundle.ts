@@ -4,11 +4,10 @@
  */
 
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { paletteCss } from "./palette.ts";
-import { STRATEGIES } from "../broadcast/strategies/index.ts";
 
-interface Bundle {
+export interface Bundle {
   readonly script: string;
   readonly style: string;
 }
@@ -27,27 +26,6 @@ export function listingBundle(): Bundle {
   };
 }
 
-interface PlayBundle extends Bundle {
-  readonly worker: string;
-  /** Source code of each strategy by name, for display. */
-  readonly code: Readonly<Record<string, string>>;
-}
-
-export function playBundle(): PlayBundle {
-  return {
-    code: Object.fromEntries(
-      Object.keys(STRATEGIES).map((name) => [name, readStrategySource(name)]),
-    ),
-    script: bundleScript("../play/page/app.ts", "--minify"),
-    worker: bundleScript("../play/page/worker.ts", "--minify"),
-    style: bundleStyles("page/style.css", "../play/page/play.css"),
-  };
-}
-
-function readStrategySource(strategy: string): string {
-  return readFileSync(join(import.meta.dir, `../broadcast/strategies/${strategy}.ts`), "utf8");
-}
-
 /** Returns the licence texts of the bundled packages. Every page must include these texts. */
 export function packageLicenses(): string {
   const byLicense = Map.groupBy(bundledPackages(), readLicense);
@@ -56,11 +34,10 @@ export function packageLicenses(): string {
 
 /**
  * Returns the names of the bundled packages. The names are read from an unminified bundle, in which
- * a comment gives the path of each source file.
+ * a comment gives the path of each source file. Every page's packages are among the report's.
  */
-export function bundledPackages(): readonly string[] {
-  const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundleScript(path));
-  const names = pages.join("\n").matchAll(/^\/\/ .*\bnode_modules\/([^/]+)/gmu);
+export function bundledPackages(entryPoint = "page/report-script.ts"): readonly string[] {
+  const names = bundleScript(entryPoint).matchAll(/^\/\/ .*\bnode_modules\/([^/]+)/gmu);
   return [...new Set([...names].flatMap(([, name]) => name ?? []))].toSorted();
 }
 
@@ -68,19 +45,22 @@ function readLicense(name: string): string {
   return readFileSync(join(import.meta.dir, "../../node_modules", name, "LICENSE"), "utf8").trim();
 }
 
-/** Bundles an entry point. Throws with the bundler's error output on failure. */
-function bundleScript(path: string, ...options: readonly string[]): string {
-  const entryPoint = join(import.meta.dir, path);
+/**
+ * Bundles an entry point, whose path is absolute or relative to this directory. Throws with the
+ * bundler's error output on failure.
+ */
+export function bundleScript(path: string, ...options: readonly string[]): string {
+  const entryPoint = resolve(import.meta.dir, path);
   const command = [process.execPath, "build", "--target=browser", ...options, entryPoint];
   const { success, stdout, stderr } = Bun.spawnSync(command);
   if (!success) throw new Error(`Cannot bundle ${entryPoint}: ${stderr.toString()}`);
   return stdout.toString();
 }
 
-function bundleStyles(...paths: readonly string[]): string {
+export function bundleStyles(...paths: readonly string[]): string {
   const chartStyles = "../../node_modules/uplot/dist/uPlot.min.css";
   const sheets = [chartStyles, ...paths].map((path) =>
-    readFileSync(join(import.meta.dir, path), "utf8"),
+    readFileSync(resolve(import.meta.dir, path), "utf8"),
   );
   return [paletteCss(), ...sheets].join("\n");
 }

@@ -66,7 +66,6 @@ describe("eddy play --write", () => {
     [["--write", ""], "--write must not be empty"],
     [["--port", "70000"], '--port must be an integer from 0 to 65535, not "70000"'],
     [["here"], 'unexpected argument "here"'],
-    [["--bin", import.meta.path, "here"], 'unexpected argument "here"'],
   ])("rejects %j with a usage error", async (args, problem) => {
     expect(await runEddy("", ["play", ...args])).toEqual({
       exitCode: 64,

@@ -183,7 +183,7 @@ describe("a test in virtual time", () => {
     const seed = /^Seed (\d+)\n/.exec(output)?.[1];
     expect(output).toContain(`\n${INVALID}\n  - `);
     expect(output).toContain(
-      `eddy test --virtual --time-limit 2 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\nAnalysis invalid!\n{:valid? false, `,
+      `eddy test --store ${directory}/store --virtual --rate 20 --time-limit 2 --seed ${seed} -- --strategy local\nAnalysis invalid!\n{:valid? false, `,
     );
   });
 
@@ -251,7 +251,8 @@ describe("a test in real time", () => {
     const lines = output.split("\n");
     expect(lines[1]).toBe(`${FAILED} Partial logs and history: ${run}`);
     expect(lines[2]).toStartWith("Repeat: ");
-    expect(lines[2]).toEndWith(`--store ${directory}/store --seed 1`);
+    expect(lines[2]).toContain(` test --store ${directory}/store `);
+    expect(lines[2]).toEndWith(` --bin ${bin} --seed 1`);
     expect(readFileSync(`${run}/history.edn`, "utf8")).toContain(":f :kill, :value :one}\n");
     expect(readFileSync(`${run}/history.txt`, "utf8")).toContain(":kill\t:one\n");
   });
@@ -314,7 +315,9 @@ describe("a test in real time", () => {
     expect(exitCode).toBe(0);
     const inlined = steps.replace("0.2s", "200ms").replace("0.3s", "300ms");
     const { repeat } = JSON.parse(readFileSync(`${directory}/store/latest/run.json`, "utf8"));
-    expect(repeat).toContain(` --scenario '${inlined.replace("'", "'\\''")}' --seed 1`);
+    expect(repeat).toContain(
+      ` --scenario '${inlined.replace("'", "'\\''")}' --bin ${directory}/node --seed 1`,
+    );
     const html = readFileSync(`${directory}/store/latest/report.html`, "utf8");
     const record = /id="record"[^>]*>([^<]+)</u.exec(html)?.[1] ?? "";
     const decoded = Bun.gunzipSync(Buffer.from(record, "base64"));

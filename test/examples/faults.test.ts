@@ -9,7 +9,7 @@ import {
 } from "../../src/tester/workloads/test-options.ts";
 import { parseModels } from "../../src/tester/checkers/txn/models.ts";
 import { checkHistory, type Verdict } from "../../src/tester/verdict/verdict.ts";
-import { runVirtual } from "../../src/tester/virtual.ts";
+import { runVirtual } from "../support/runs.ts";
 import { makeNode as makeGossipCounter } from "../../src/examples/counter-gossip.ts";
 import { makeNode as makeStoredCounter } from "../../src/examples/counter-seq-kv.ts";
 import { makeNode as makeEcho } from "../../src/examples/echo.ts";

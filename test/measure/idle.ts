@@ -10,12 +10,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { type RunObserver } from "../../src/tester/run/run-test.ts";
-import { runReal } from "../../src/tester/system.ts";
-import { simulate } from "../../src/tester/virtual.ts";
+import { type RunObserver } from "../../src/tester/run/observer.ts";
+import { processBackend } from "../../src/tester/clusters/process/backend.ts";
+import { simulate } from "../../src/tester/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
 import { isClient } from "../../src/node/message.ts";
 import { executable } from "../support/executable.ts";
+import { fixedLaunch } from "../support/launch.ts";
 import { cpuSeconds } from "../support/process.ts";
 
 const NODES = 25;
@@ -70,8 +71,8 @@ async function measureProcesses(): Promise<readonly number[]> {
         if (phase === "recover") measured.resolve(measureChildren());
       },
     };
-    const processes = { command: [executable()], logDir: directory } as const;
-    const outcome = await runReal(options, processes, { observer });
+    const launch = fixedLaunch({ command: [executable()], logDir: directory });
+    const outcome = await processBackend(launch).run(options, { observer });
     if (outcome.end !== "complete") throw new Error(outcome.violations[0]?.message);
     return await measured.promise;
   } finally {

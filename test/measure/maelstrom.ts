@@ -7,9 +7,10 @@
  * table counts them per broadcast. The count per broadcast depends only on the topology anyway.
  */
 
-import { nodeNames, type TopologyName } from "../../src/tester/tester.ts";
+import { type TopologyName } from "../../src/tester/run/options.ts";
+import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { type LatencyDistribution } from "../../src/tester/run/network.ts";
-import { simulate } from "../../src/tester/virtual.ts";
+import { simulate } from "../../src/tester/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
 import { medianRun, realRun, type Result } from "./runs.ts";
 

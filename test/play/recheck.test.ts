@@ -6,12 +6,8 @@
 
 import { expect, test } from "bun:test";
 import { type Experiment } from "../../src/play/experiment.ts";
-import {
-  DEFAULT_OWN_EXPERIMENT,
-  type ClockKind,
-  type OwnNode,
-  type OwnRun,
-} from "../../src/play/own-node.ts";
+import { DEFAULT_OWN_EXPERIMENT, type OwnNode, type OwnRun } from "../../src/play/own-node.ts";
+import { type ClockKind } from "../../src/tester/spec.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { runWithRechecks } from "../../src/play/run-own-node.ts";
 

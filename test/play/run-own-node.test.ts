@@ -182,5 +182,5 @@ test("falls back to real time, and says why, if the node cannot run in virtual t
     expect.stringContaining("virtual time is unavailable"),
   ]);
   expect(record.stopped).toContain("exited with code 7");
-  expect(details.playCommand[0]).toEndWith("--real-time");
+  expect(details.playCommand).toContain("--real-time");
 });

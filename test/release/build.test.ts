@@ -32,3 +32,8 @@ test("NOTICES covers Bun, JavaScriptCore and every bundled package", async () =>
   expect(notices).toContain("GNU LESSER GENERAL PUBLIC LICENSE");
   expect(notices).not.toMatch(/^title: /m);
 });
+
+test("the playground bundles no package whose licence the pages lack", () => {
+  const playground = bundledPackages(`${import.meta.dir}/../../src/play/page/app.ts`);
+  expect(bundledPackages()).toEqual(expect.arrayContaining([...playground]));
+});

@@ -4,7 +4,7 @@ import { expect } from "bun:test";
 import { makeNode, type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
-import { simulate } from "../../src/tester/virtual.ts";
+import { simulate } from "../../src/tester/simulate.ts";
 import { ROWS } from "../measure/rows.ts";
 import { inspectableNodes } from "../support/nodes.ts";
 import { watchSpread } from "../support/spread.ts";

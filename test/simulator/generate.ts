@@ -9,8 +9,12 @@ import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { FAULTS, type FaultName } from "../../src/tester/run/faults/kinds.ts";
 import { LATENCY_DISTRIBUTIONS } from "../../src/tester/run/network.ts";
 import { Random } from "../../src/tester/run/random.ts";
-import { completeOptions, nodeNames, TOPOLOGIES } from "../../src/tester/tester.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { TOPOLOGIES } from "../../src/tester/run/options.ts";
+import {
+  completeOptions,
+  nodeNames,
+  type TestOptions,
+} from "../../src/tester/workloads/test-options.ts";
 import { type Settings } from "../support/seeds.ts";
 import { type BadLineKind } from "./bad-lines.ts";
 import { type Cut, type Environment } from "./environment.ts";

@@ -8,7 +8,7 @@ import { type Value } from "../../src/broadcast/values.ts";
 import { Keyword } from "../../src/tester/history/edn.ts";
 import { FAULT_KINDS, type FaultName, FAULTS } from "../../src/tester/run/faults/kinds.ts";
 import { type Operation } from "../../src/tester/history/history.ts";
-import { type RunObserver } from "../../src/tester/run/run-test.ts";
+import { type RunObserver } from "../../src/tester/run/observer.ts";
 
 /** The running nodes, by name. */
 export type Servers = ReadonlyMap<string, BroadcastServer>;

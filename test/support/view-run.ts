@@ -4,7 +4,7 @@ import { SERVED_WORKLOADS } from "../../src/broadcast/server.ts";
 import { checkHistory } from "../../src/tester/verdict/verdict.ts";
 import { completeOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { summarizeVerdict } from "../../src/tester/verdict/summary.ts";
-import { runVirtual } from "../../src/tester/virtual.ts";
+import { runVirtual } from "./runs.ts";
 import {
   makeMessageReader,
   type MessageReader,

@@ -12,12 +12,13 @@ import { ExceptionCollector } from "../../src/tester/run/logged-exceptions.ts";
 import { Network } from "../../src/tester/run/network.ts";
 import { type NodeExit } from "../../src/tester/run/nodes/cluster.ts";
 import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
-import { type Outcome } from "../../src/tester/run/run-test.ts";
+import { type Outcome } from "../../src/tester/run/outcome.ts";
 import { VirtualClock } from "../../src/tester/run/time.ts";
-import { runReal } from "../../src/tester/system.ts";
-import { runVirtual } from "../../src/tester/virtual.ts";
+import { processBackend } from "../../src/tester/clusters/process/backend.ts";
+import { runVirtual } from "../support/runs.ts";
 import { completeOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { sharedDirectory } from "../support/directory.ts";
+import { fixedLaunch } from "../support/launch.ts";
 import { reply, interceptAll, interceptRequests, nodeThatWrites } from "./node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
@@ -522,11 +523,8 @@ describe("diagnoses a process that", () => {
   ])("%s", async (_, program, expected, suffix, isFaithful = false) => {
     writeFileSync(`${directory}/node`, program, { mode: 0o755 });
     const options = completeOptions({ nodes: ["n1"], initTimeoutSeconds: 0.5, isFaithful });
-    const outcome = await runReal(
-      options,
-      { command: [`${directory}/node`], logDir: directory },
-      {},
-    );
+    const launch = fixedLaunch({ command: [`${directory}/node`], logDir: directory });
+    const outcome = await processBackend(launch).run(options, {});
     expect(summarize(outcome)).toStartWith(`violation, ${expected}`);
     expect(summarize(outcome)).toEndWith(suffix);
   });

@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
 import { operationValue } from "../../src/tester/history/history.ts";
-import { runReal } from "../../src/tester/system.ts";
+import { processBackend } from "../../src/tester/clusters/process/backend.ts";
 import { completeOptions } from "../../src/tester/workloads/test-options.ts";
 import { sharedDirectory } from "../support/directory.ts";
+import { fixedLaunch } from "../support/launch.ts";
 
 const directory = sharedDirectory();
 
@@ -24,11 +25,11 @@ for (const [language, interpreter, file] of [
         recoverySeconds: 0.1,
         seed: 1,
       });
-      const outcome = await runReal(
-        options,
-        { command: [`${import.meta.dir}/run/nodes/${file}`], logDir: directory },
-        {},
-      );
+      const launch = fixedLaunch({
+        command: [`${import.meta.dir}/run/nodes/${file}`],
+        logDir: directory,
+      });
+      const outcome = await processBackend(launch).run(options, {});
       expect(outcome.end).toBe("complete");
       expect(outcome.violations).toEqual([]);
       // Ignore the warning about a low request rate, which only means that this machine is busy.

@@ -11,7 +11,8 @@ import {
 import { engine as browser } from "../../src/tester/run/engine.browser.ts";
 import { engine as bun } from "../../src/tester/run/engine.bun.ts";
 import { simulateOracle } from "./oracle.ts";
-import { runVirtual, simulate } from "../../src/tester/virtual.ts";
+import { simulate } from "../../src/tester/simulate.ts";
+import { runVirtual } from "../support/runs.ts";
 import { strategyNode, interceptAll, interceptRequests } from "./node-programs.ts";
 
 const LARGE: Partial<TestOptions> = {

@@ -8,8 +8,10 @@
 import { mkdtempDisposableSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { checkTracing, runTraced } from "../../src/tester/system.ts";
-import { completeOptions } from "../../src/tester/tester.ts";
+import { checkTracing } from "../../src/tester/clusters/traced/support.ts";
+import { tracedBackend } from "../../src/tester/clusters/traced/backend.ts";
+import { completeOptions } from "../../src/tester/workloads/test-options.ts";
+import { fixedLaunch } from "../support/launch.ts";
 import { runTest } from "./run.ts";
 import { RUNTIMES, type Runtime } from "./runtimes.ts";
 
@@ -46,8 +48,10 @@ async function checkDescriptors(logDir: string): Promise<boolean> {
   const options = completeOptions({ nodes: ["n0", "n1"] });
   // Each node starts a child process and never replies to init, so the harness has to kill both the
   // node and its child.
-  const run = (): Promise<unknown> =>
-    runTraced(options, { command: ["/bin/sh", "-c", "sleep 100 & cat >/dev/null"], logDir }, {});
+  const backend = tracedBackend(
+    fixedLaunch({ command: ["/bin/sh", "-c", "sleep 100 & cat >/dev/null"], logDir }),
+  );
+  const run = (): Promise<unknown> => backend.run(options, {});
   await run();
   const before = countDescriptors();
   for (let count = 0; count < LEAK_RUN_COUNT; count++) await run();

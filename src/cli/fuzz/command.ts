@@ -1,6 +1,6 @@
 /** Parses the command line of `eddy fuzz`: the options of `eddy test`, plus a few for fuzzing. */
 
-import { makeSearchSpace, type Dimension, type SearchSpace } from "../../tester/tester.ts";
+import { makeSearchSpace, type Dimension, type FuzzOptions } from "../../tester/fuzz/space.ts";
 import { integer, number, UsageError } from "../option-values.ts";
 import {
   applyOptions,
@@ -8,16 +8,11 @@ import {
   disable,
   enable,
   fieldSetter,
-  groupByName,
-  splitNodeArgs,
-  tokenize,
   type Option,
   type OptionValues,
 } from "../options.ts";
-import { parseTestArgs } from "../test/command.ts";
-import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
+import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../test/command.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { moveStrayWords } from "../test/stray-words.ts";
 
 interface FuzzSettings {
   seconds: number;
@@ -26,12 +21,8 @@ interface FuzzSettings {
   injectsFaults: boolean;
 }
 
-export interface FuzzCommand extends Readonly<FuzzSettings> {
-  /** The test that `eddy test` would run with these options. */
-  readonly test: TestCommand;
-  readonly space: SearchSpace;
-  /** The value of `--test-count`, or Infinity if it was not given. */
-  readonly maxRuns: number;
+export interface FuzzCommand extends FuzzOptions, Pick<TestCommand, "output" | "notes"> {
+  readonly isRealTime: boolean;
 }
 
 const DEFAULTS: FuzzSettings = {
@@ -104,36 +95,30 @@ const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined {
-  const options = [...FUZZ_OPTIONS, ...TEST_OPTIONS];
-  const split = splitNodeArgs(args);
-  const typed = tokenize(split.commandArgs, options);
-  const values = groupByName(typed);
-  if (values.has("help")) return undefined;
-  const { tokens, nodeArgs, notes } = moveStrayWords("fuzz", options, typed, split.nodeArgs);
-  const testTokens = tokens.filter(({ name }) => !FUZZ_OPTIONS.some((own) => own.name === name));
-  const test = parseTestArgs([...testTokens.flatMap((token) => token.args), "--", ...nodeArgs]);
-  if (test === undefined) return undefined;
-  test.notes.push(...notes);
-
+  const line = readCommandLine("fuzz", args, FUZZ_OPTIONS);
+  if (line === undefined) return undefined;
+  const { values } = line;
+  const { spec, output, notes, testCount } = buildTestCommand(line);
   const settings = { ...DEFAULTS };
   applyOptions(FUZZ_OPTIONS, values, settings);
-  if (settings.isRealTime && test.isVirtual) {
+  if (settings.isRealTime && spec.clock === "virtual") {
     throw new UsageError("--virtual and --real-time both choose the clock; use only one");
   }
   if (!settings.injectsFaults && values.has("nemesis")) {
     throw new UsageError("--no-faults contradicts --nemesis; use only one");
   }
-  for (const name of IGNORED_OPTIONS.filter((ignored) => values.has(ignored))) {
-    test.notes.push(
-      `--${name} has no effect here; add it to the command that reproduces a finding`,
-    );
-  }
-  const space = makeSearchSpace(test, fixedDimensions(values), test.challenge);
+  const ignored = IGNORED_OPTIONS.filter((name) => values.has(name)).map(
+    (name) => `--${name} has no effect here; add it to the command that reproduces a finding`,
+  );
+  const space = makeSearchSpace(spec, fixedDimensions(values));
   return {
     ...settings,
-    test,
-    space: settings.injectsFaults ? space : { ...space, base: { ...test, faults: [] }, faults: [] },
-    maxRuns: values.has("test-count") ? test.testCount : Infinity,
+    output,
+    notes: [...notes, ...ignored],
+    space: settings.injectsFaults
+      ? space
+      : { ...space, base: { ...space.base, faults: [] }, faults: [] },
+    maxRuns: values.has("test-count") ? testCount : Infinity,
   };
 }
 
@@ -142,6 +127,6 @@ function fixedDimensions(values: OptionValues): ReadonlySet<Dimension> {
   const fixed = new Set(given.map(([dimension]) => dimension));
   // A total number of clients (--concurrency 6) suits only one cluster size, so the set of nodes
   // must not vary. A number of clients per node (--concurrency 2n) suits any size.
-  if (/\d$/u.test(values.get("concurrency")?.at(-1) ?? "")) fixed.add("nodes");
+  if (hasTotalConcurrency(values)) fixed.add("nodes");
   return fixed;
 }

@@ -1,37 +1,34 @@
-/**
- * Parses the command line of `eddy play --bin`. In the playground, the settings of a run are called
- * an experiment. The current experiment is encoded in the fragment of the page's URL. This file
- * also converts between those fragments and `eddy test` commands.
- */
+/** Parses the command line of `eddy play --bin`, and turns the page's experiments into specs. */
 
 import { basename } from "node:path";
-import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
-import { OWN, SETTINGS, testArgs, type Experiment } from "../../play/experiment.ts";
+import { experimentFields, toExperiment } from "../../play/experiment.ts";
 import {
   DEFAULT_OWN_EXPERIMENT,
   firstSteps,
   type OwnNode,
   type RunDetails,
 } from "../../play/own-node.ts";
-import { CHALLENGES, shellQuote } from "../../tester/tester.ts";
+import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
+import { option, toArgGroups } from "../../tester/args.ts";
+import { shellQuote } from "../../tester/history/text.ts";
+import { completeSpec, withClock, type NodeSpec, type RunSpec } from "../../tester/spec.ts";
+import { checkOptions } from "../../tester/workloads/test-options.ts";
+import { asUsageError, nonBlank, integer, oneOf, UsageError } from "../option-values.ts";
 import {
-  POSITIONAL,
-  tokenize,
-  rejectPositionals,
   splitNodeArgs,
   defineOption,
   applyOptions,
   fieldSetter,
-  groupByName,
   enable,
   type Option,
-  type Token,
 } from "../options.ts";
 import { formatCommandLine } from "../self.ts";
-import { parseTestArgs } from "../test/command.ts";
-import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
-import { type TestCommand } from "../test/settings.ts";
-import { nonBlank, integer, UsageError } from "../option-values.ts";
+import {
+  buildTestCommand,
+  hasTotalConcurrency,
+  NODE_NAME_OPTIONS,
+  readCommandLine,
+} from "../test/command.ts";
 import { findWatchTarget, type WatchTarget } from "./watch.ts";
 
 export interface ServerSettings {
@@ -81,24 +78,6 @@ export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   ),
 ];
 
-/** The `eddy test` options that the playground sets for each run. */
-const EXPERIMENT_OPTION_NAMES: ReadonlySet<string> = new Set([
-  ...Object.values(SETTINGS).map(({ option }) => option.slice("--".length)),
-  "scenario",
-  "node",
-  "nodes",
-  "nodes-file",
-  "challenge",
-]);
-
-const PLAY_OPTION_NAMES: ReadonlySet<string> = new Set([
-  "port",
-  "open",
-  "watch",
-  "build",
-  "real-time",
-]);
-
 const MAX_NODES = 25;
 
 export function specifiesUserNode(args: readonly string[]): boolean {
@@ -107,116 +86,139 @@ export function specifiesUserNode(args: readonly string[]): boolean {
 
 export interface PlayCommand {
   readonly settings: ServerSettings;
-  /** The test that the playground runs first. */
-  readonly initial: TestCommand;
+  /** The run that the playground starts with. */
+  readonly initial: RunSpec;
   /** A description of the user's node, for the page. */
   readonly node: OwnNode;
   readonly watched: WatchTarget;
-  /** Builds the test for the experiment encoded in a URL fragment. */
-  commandFor(fragment: string): TestCommand;
-  /** Returns two shell commands that repeat a test: one uses `eddy play`, the other `eddy test`. */
-  commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
+  readonly notes: readonly string[];
+  /** Builds the spec of the experiment encoded in a URL fragment. */
+  specFor(fragment: string): RunSpec;
+  /** Returns two shell commands that repeat a run: one uses `eddy play`, the other `eddy test`. */
+  commandLines(spec: RunSpec): Pick<RunDetails, "playCommand" | "testCommand">;
 }
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined {
-  const { commandArgs, nodeArgs } = splitNodeArgs(args);
-  const tokens = tokenize(commandArgs, [...TEST_OPTIONS, ...SERVER_OPTIONS, ...USER_NODE_OPTIONS]);
-  const values = groupByName(tokens);
-  if (values.has("help")) return undefined;
-  rejectPositionals(values.get(POSITIONAL) ?? []);
+  const ownOptions = [...SERVER_OPTIONS, ...USER_NODE_OPTIONS];
+  const line = readCommandLine("play", args, ownOptions);
+  if (line === undefined) return undefined;
+  // An experiment has a number of nodes, but no names for them.
+  const values = new Map(line.values);
+  for (const name of NODE_NAME_OPTIONS) values.delete(name);
   const settings: ServerSettings = {};
-  applyOptions([...SERVER_OPTIONS, ...USER_NODE_OPTIONS], values, settings);
+  applyOptions(ownOptions, values, settings);
   if (settings.isRealTime && values.has("virtual")) {
     throw new UsageError("--real-time and --virtual select different clocks; use only one");
   }
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
-  const challenge = CHALLENGES.find(({ name }) => name === goalName);
-  const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // These arguments apply to every run, because the page has no controls for them. If there is a
-  // challenge, they include the challenge's workload and checker options.
-  const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
-    .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
-    .flatMap((token) => token.args);
-  const commandWith = (options: readonly string[]): TestCommand => {
-    const command = parseTestArgs([...fixedArgs, ...options, "--", ...nodeArgs]);
-    if (command === undefined) throw new Error("Unexpected --help in a playground run");
-    if (command.nodes.length <= MAX_NODES) return command;
-    throw new UsageError(`the playground can run at most ${MAX_NODES} instances of your node`);
-  };
-  const userArgs = testTokens
-    .filter(({ name }) => name !== "challenge")
-    .flatMap((token) => token.args);
-  const fullChallenge = goalName && commandWith(["--challenge", goalName, "--seed", "1"]);
+  const goalSpec =
+    goalName === undefined ? undefined : completeSpec({ challenge: goalName, seed: 1 });
   // Start with no more nodes than the challenge has. A solution to a single-node challenge would
   // fail on a larger cluster.
-  const maxNodes = fullChallenge ? fullChallenge.nodes.length : Infinity;
-  const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, maxNodes);
-  const initial = commandWith([...testArgs({ ...DEFAULT_OWN_EXPERIMENT, nodeCount }), ...userArgs]);
+  const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, goalSpec?.nodes.length ?? Infinity);
+  const defaults = experimentFields({ ...DEFAULT_OWN_EXPERIMENT, nodeCount });
+  // The challenge still supplies the settings that the page has no controls for, such as the workload.
+  const initial = { ...buildTestCommand({ ...line, values }, defaults).spec, challenge: undefined };
+  validate(initial);
   // If the user gave neither a rate nor a scenario, the first run gets a few scripted requests.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
-  const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
-  const goal = fullChallenge ? { name: goalName, fragment: toFragment(fullChallenge) } : undefined;
-  const { bin, shellCommand = "", workload } = initial;
-  const watched = findWatchTarget(settings, bin);
-  const node: OwnNode = {
-    // If the node is a shell command, such as `node src/node.js`, name it after the script.
-    name: bin
-      ? basename(bin)
-      : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
-    workload,
-    fragment: formatFragment({ ...toExperiment(initial), steps }),
-    goal,
-    clock: settings.isRealTime ? "real" : "virtual",
-    hasFixedRecovery: values.has("recovery"),
-    rerunHint: describeRerun(watched),
-  };
+  const scenario = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
+  const goal =
+    goalName === undefined || goalSpec === undefined
+      ? undefined
+      : { name: goalName, fragment: toFragment({ ...goalSpec, node: initial.node }) };
+  const watched = findWatchTarget(
+    settings,
+    initial.node.kind === "bin" ? initial.node.path : undefined,
+  );
+  const reopenArgs = [
+    option("--build", settings.build),
+    option("--watch", settings.watchPath),
+  ].filter((group) => group.length > 0);
   return {
     settings,
     initial,
-    node,
+    node: {
+      name: displayName(initial.node),
+      workload: initial.workload,
+      fragment: toFragment({ ...initial, scenario }),
+      goal,
+      clock: settings.isRealTime ? "real" : "virtual",
+      hasFixedRecovery: values.has("recovery"),
+      rerunHint: describeRerun(watched),
+    },
     watched,
-    commandLines: (command) => formatCommandLines(command, tokens),
-    commandFor(fragment) {
-      const { experiment, problems } = parseFragment(fragment);
-      if (problems[0] !== undefined) throw new UsageError(problems[0]);
-      const challengeArgs = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
-      // Use the grid topology if there is only one node. With the line topology, the `topology`
-      // message would have no entry for that node, which makes many implementations crash.
-      const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
-      return commandWith([...challengeArgs, ...testArgs({ ...experiment, topology })]);
+    notes: line.notes,
+    commandLines: (spec) => ({
+      playCommand: toPieces(
+        ["play", "--open"],
+        [...reopenArgs, ...playArgGroups({ ...spec, challenge: goalName }, spec.clock === "real")],
+      ),
+      testCommand: toPieces(["test"], toArgGroups(spec)),
+    }),
+    specFor(fragment) {
+      const challenge = goal?.fragment === fragment ? goal.name : undefined;
+      return { ...withFragment(initial, fragment, hasTotalConcurrency(values)), challenge };
     },
   };
 }
 
-/**
- * Options that cannot be recovered from a test's arguments. The printed `eddy play` command copies
- * them from the original command line.
- */
-const REOPEN_OPTION_NAMES: ReadonlySet<string> = new Set(["build", "watch", "challenge"]);
+/** Returns the arguments that make `eddy play` start with this run of a user's node. */
+export function playArgGroups(spec: RunSpec, isRealTime: boolean): readonly (readonly string[])[] {
+  // The playground prefers virtual time anyway, so only `--no-jitter` needs `--virtual`.
+  const plain = isRealTime || spec.hasJitter ? withClock(spec, "real") : spec;
+  return [...(isRealTime ? [["--real-time"]] : []), ...toArgGroups(plain, OWN_DEFAULT_FIELDS)];
+}
 
-/**
- * Formats the `eddy play` and `eddy test` commands that repeat a test. Each command is returned as
- * a list of parts, so that the page can break lines without separating an option from its value.
- */
-function formatCommandLines(
-  { repeatArgs, seed, nodeArgs, isVirtual }: TestCommand,
-  playTokens: readonly Token[],
-): Pick<RunDetails, "playCommand" | "testCommand"> {
-  const test = tokenize([...repeatArgs, "--seed", `${seed}`], TEST_OPTIONS);
-  const play = [
-    ...playTokens.filter(({ name }) => REOPEN_OPTION_NAMES.has(name)),
-    ...test.filter(({ name }) => name !== "virtual" && name !== "challenge"),
-  ];
-  const format = (start: readonly string[], tokens: readonly Token[]): readonly string[] => [
-    formatCommandLine(start),
-    ...tokens.map(({ args }) => args.map(shellQuote).join(" ")),
-    ...(nodeArgs.length > 0 ? ["--", ...nodeArgs.map(shellQuote)] : []),
-  ];
-  return {
-    playCommand: format(["play", "--open", ...(isVirtual ? [] : ["--real-time"])], play),
-    testCommand: format(["test"], test),
-  };
+/** The fields for which the playground has its own defaults. */
+const OWN_DEFAULT_FIELDS = [
+  "nodes",
+  "topology",
+  "latencyMs",
+  "rate",
+  "timeLimitSeconds",
+  "recoverySeconds",
+  "faults",
+  "seed",
+] as const;
+
+function withFragment(base: RunSpec, fragment: string, keepsConcurrency: boolean): RunSpec {
+  const { experiment, problems } = parseFragment(fragment);
+  if (problems[0] !== undefined) throw new UsageError(problems[0]);
+  const { nodeCount } = experiment;
+  // Use the grid topology if there is only one node. With the line topology, the `topology`
+  // message would have no entry for that node, which makes many implementations crash.
+  const topology = nodeCount === 1 ? "grid" : experiment.topology;
+  const concurrency = keepsConcurrency
+    ? base.concurrency
+    : (base.concurrency / base.nodes.length) * nodeCount;
+  const spec = { ...base, ...experimentFields(experiment), topology, concurrency };
+  validate(spec);
+  return spec;
+}
+
+function validate(spec: RunSpec): void {
+  const { nodes, isolatedNode } = spec;
+  if (nodes.length > MAX_NODES) {
+    throw new UsageError(`the playground can run at most ${MAX_NODES} instances of your node`);
+  }
+  if (isolatedNode !== undefined) oneOf(nodes)("isolated-node", isolatedNode);
+  asUsageError(String, () => checkOptions(spec));
+}
+
+/** Formats a command in pieces, so that the page can break lines between options. */
+function toPieces(
+  start: readonly string[],
+  groups: readonly (readonly string[])[],
+): readonly string[] {
+  return [formatCommandLine(start), ...groups.map((group) => group.map(shellQuote).join(" "))];
+}
+
+/** A shell command, such as `node src/node.js`, is named after its script. */
+function displayName(node: NodeSpec): string {
+  if (node.kind !== "command") return node.kind === "bin" ? basename(node.path) : "eddy";
+  return node.line.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? node.line;
 }
 
 function describeRerun({ path, isDirectory, isBinary }: WatchTarget): string {
@@ -224,17 +226,6 @@ function describeRerun({ path, isDirectory, isBinary }: WatchTarget): string {
   return `${isBinary ? "Rebuild" : "Edit and save"} ${basename(path)} to run it again`;
 }
 
-export function toFragment(command: TestCommand): string {
-  return formatFragment(toExperiment(command));
-}
-
-function toExperiment(command: TestCommand): Experiment {
-  const { nodes, isDurable, scenario } = command;
-  return {
-    ...command,
-    strategy: OWN,
-    nodeCount: nodes.length,
-    hasDisks: isDurable,
-    steps: scenario,
-  };
+export function toFragment(spec: RunSpec): string {
+  return formatFragment(toExperiment(spec));
 }

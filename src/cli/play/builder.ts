@@ -1,6 +1,6 @@
 /** Runs the `--build` command of `eddy play`, one build at a time. */
 
-import { startWatchdog } from "../../tester/system.ts";
+import { startWatchdog } from "../../tester/run/nodes/watchdog.ts";
 
 /**
  * How long a cancelled build has between SIGTERM and SIGKILL. Tools such as make use this time to

@@ -4,14 +4,18 @@
  */
 
 import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
-import { formatList, toRunRecord, toSentence } from "../../tester/tester.ts";
-import { makeJournal } from "../../tester/system.ts";
-import { openPool } from "../search/pool.ts";
-import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
-import { type TestCommand } from "../test/settings.ts";
+import { formatList, toSentence } from "../../tester/history/text.ts";
+import { openPool } from "../../tester/pool/pool.ts";
+import { type NetworkObserver } from "../../tester/run/network.ts";
+import { combineObservers, type Phase, type RunObserver } from "../../tester/run/observer.ts";
+import { failuresIn } from "../../tester/shrink/failure.ts";
+import { shrink, type FailedRun, type Shrunk } from "../../tester/shrink/shrink.ts";
+import { type RunSpec } from "../../tester/spec.ts";
+import { makeJournal } from "../../tester/store/journal.ts";
+import { toRunRecord } from "../../tester/verdict/run-record.ts";
 import { toFragment, type PlayCommand } from "./arguments.ts";
 import { type Builder } from "./builder.ts";
-import { PlayRunner, type FinishedRun } from "./runner.ts";
+import { PlayedNode } from "./run-node.ts";
 import { type JobRequest, type Send } from "./server.ts";
 
 const PROGRESS_INTERVAL_MS = 100;
@@ -32,17 +36,17 @@ const MAX_FAILED_RUNS = 24;
 export class Jobs {
   readonly #play: PlayCommand;
   readonly #builder: Builder;
-  readonly #runner = new PlayRunner();
+  readonly #node = new PlayedNode();
   /**
    * Recent failed runs by URL fragment, oldest first. Several are kept, because any of them may
    * still be open in a tab, where the user can ask to shrink it.
    */
-  readonly #failedRuns = new Map<string, FinishedRun>();
+  readonly #failedRuns = new Map<string, FailedRun>();
   /**
    * The tests that shrinking has produced, by URL fragment. They are kept because they can have
    * options that a fragment cannot express.
    */
-  readonly #shrunkTests = new Map<string, TestCommand>();
+  readonly #shrunkTests = new Map<string, RunSpec>();
 
   constructor(play: PlayCommand, builder: Builder) {
     this.#play = play;
@@ -64,24 +68,21 @@ export class Jobs {
     }, PROGRESS_INTERVAL_MS);
     try {
       await this.#builder.finished();
-      const command = this.#shrunkTests.get(fragment) ?? this.#play.commandFor(fragment);
+      const spec = this.#shrunkTests.get(fragment) ?? this.#play.specFor(fragment);
       progress.isBuilding = false;
-      const finished = await this.#runner.run(command, clock, signal, {
-        journal,
-        onFallback: (fallback) => lines.addUpdate({ fallback }),
-        onRealTimeStart: () => progress.start(command.nodes),
-        onInitialized: (node) => progress.awaitingInit.delete(node),
-        onLoad: () => (progress.loadStartMs = performance.now()),
+      const trial = await this.#node.run(spec, clock, signal, {
+        observer: combineObservers(journal, progress),
+        onRealTimeStart(fallback) {
+          if (fallback !== undefined) lines.addUpdate({ fallback });
+          progress.start(spec.nodes);
+        },
       });
-      if (finished === undefined) return;
+      if (trial === undefined) return;
       journal.close();
-      if (finished.omittedEvents > 0) {
-        lines.add(JSON.stringify({ event: "truncated", missing: finished.omittedEvents }));
-      }
-      const details = this.#describe(fragment, finished);
-      if (details.failures.length > 0) this.#rememberFailure(fragment, finished);
-      const record = toRunRecord(this.#play.node.name, finished.checked);
-      lines.add(stripLogPaths(JSON.stringify({ record, details })));
+      const run = { spec: trial.spec, history: trial.history, failures: failuresIn(trial) };
+      if (run.failures.length > 0) this.#rememberFailure(fragment, run);
+      const record = toRunRecord(this.#play.node.name, trial);
+      lines.add(stripLogPaths(JSON.stringify({ record, details: this.#describe(fragment, run) })));
     } finally {
       clearInterval(timer);
       lines.flush();
@@ -97,37 +98,35 @@ export class Jobs {
     const run = this.#failedRuns.get(fragment);
     if (run === undefined) throw new Error("This run is too old to shrink. Run it again first.");
     await this.#builder.finished();
-    const pool = await openPool(run.command, { isRealTime: clock === "real" });
-    await using cleanup = new AsyncDisposableStack();
-    cleanup.defer(() => pool.close());
+    await using pool = await openPool(run.spec, { isRealTime: clock === "real" });
     const progress = (status: string): void => sendUpdate({ status });
-    const found = await shrinkRun(run, { pool, seconds: SHRINK_SECONDS, signal, progress });
+    const found = await shrink(run, { pool, seconds: SHRINK_SECONDS, signal, progress });
     if (!("plan" in found)) {
       return sendUpdate({ problem: found.reason === "out-of-time" ? OUT_OF_TIME : found.text });
     }
-    const shrunkFragment = toFragment(found.command);
-    this.#shrunkTests.set(shrunkFragment, found.command);
+    const shrunkFragment = toFragment(found.reproduction.spec);
+    this.#shrunkTests.set(shrunkFragment, found.reproduction.spec);
     sendUpdate({
       shrunk: {
         fragment: shrunkFragment,
         heading: `${found.title[0]?.toUpperCase()}${found.title.slice(1)} (${found.summary})`,
         cause: describeCause(found),
-        clock: found.trial.clock,
+        clock: found.trial.spec.clock,
       },
     });
   }
 
-  #describe(fragment: string, { command, failures }: FinishedRun): RunDetails {
+  #describe(fragment: string, { spec, failures }: FailedRun): RunDetails {
     return {
       fragment,
-      clock: command.isVirtual ? "virtual" : "real",
+      clock: spec.clock,
       failures: [...new Set(failures.map(({ kind }) => kind))],
       isShrunk: this.#shrunkTests.has(fragment),
-      ...this.#play.commandLines(command),
+      ...this.#play.commandLines(spec),
     };
   }
 
-  #rememberFailure(fragment: string, run: FinishedRun): void {
+  #rememberFailure(fragment: string, run: FailedRun): void {
     this.#failedRuns.delete(fragment);
     this.#failedRuns.set(fragment, run);
     const [oldest = ""] = this.#failedRuns.keys();
@@ -177,24 +176,32 @@ class LineBuffer {
  * Tracks the progress of the build, and then of a real-time run. A run in virtual time has no
  * progress to show, because its events become available only when it ends.
  */
-class Progress {
+class Progress implements RunObserver {
   isBuilding = true;
   /** Nodes that have not replied to `init` yet. */
-  awaitingInit = new Set<string>();
+  #awaitingInit = new Set<string>();
   /** When the clients started to send the workload's requests. Infinity until then. */
-  loadStartMs = Infinity;
+  #loadStartMs = Infinity;
   #phaseStartMs = performance.now();
 
   start(nodes: readonly string[]): void {
-    this.awaitingInit = new Set(nodes);
+    this.#awaitingInit = new Set(nodes);
     this.#phaseStartMs = performance.now();
   }
+
+  phase(phase: Phase): void {
+    if (phase === "load") this.#loadStartMs = performance.now();
+  }
+
+  readonly network: NetworkObserver = (_event, { src, content }) => {
+    if (content["type"] === "init_ok") this.#awaitingInit.delete(src);
+  };
 
   report(): ServerUpdate {
     const nowMs = performance.now();
     const seconds = Math.floor((nowMs - this.#phaseStartMs) / 1000);
     return {
-      reachedMs: Math.max(0, nowMs - this.loadStartMs),
+      reachedMs: Math.max(0, nowMs - this.#loadStartMs),
       status: this.#describeWait(seconds),
     };
   }
@@ -202,8 +209,8 @@ class Progress {
   /** Describes what is delaying the start of the run, if anything. */
   #describeWait(seconds: number): string | undefined {
     if (this.isBuilding) return `Building (${seconds} s)`;
-    if (this.awaitingInit.size === 0 || seconds === 0) return undefined;
-    const have = this.awaitingInit.size === 1 ? "has" : "have";
-    return `${formatList([...this.awaitingInit])} ${have} not replied to init after ${seconds} s`;
+    if (this.#awaitingInit.size === 0 || seconds === 0) return undefined;
+    const have = this.#awaitingInit.size === 1 ? "has" : "have";
+    return `${formatList([...this.#awaitingInit])} ${have} not replied to init after ${seconds} s`;
   }
 }

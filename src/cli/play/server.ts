@@ -6,7 +6,8 @@
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
-import { type ClockKind, type ServerUpdate } from "../../play/own-node.ts";
+import { type ServerUpdate } from "../../play/own-node.ts";
+import { type ClockKind } from "../../tester/spec.ts";
 import { isTrustedRequest, PAGE_HEADERS } from "../http.ts";
 
 /** Streams text to the browser. Does nothing once the browser has disconnected. */

@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { playHtml } from "../../play/play-page.ts";
 import { ExitCode, abortOnSignal } from "../exit.ts";
-import { openPool } from "../search/pool.ts";
+import { openPool } from "../../tester/pool/pool.ts";
 import { openInBrowser, printErr, printOut } from "../terminal.ts";
 import { parsePlayArgs, type PlayCommand } from "./arguments.ts";
 import { Builder } from "./builder.ts";
@@ -21,6 +21,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
     printOut(help);
     return ExitCode.valid;
   }
+  play.notes.forEach(note);
   const { port = 0, opensBrowser, build } = play.settings;
   // Fail fast if the node cannot run. With --build, skip this check, as the node is not built yet.
   if (build === undefined) await checkNode(play);
@@ -40,7 +41,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
       builder.rebuild();
       server.notifySaved(`${name} ${play.watched.isBinary ? "rebuilt" : "saved"}`);
     },
-    onWarning: (text) => printErr(`eddy play: ${text}`),
+    onWarning: note,
   });
   builder.rebuild();
   printOut(server.url);
@@ -50,12 +51,13 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   return signal.reason;
 }
 
-/** Rejects with a UsageError if the node can run neither in virtual time nor in real time. */
+/** Rejects with a SpecError if the node can run neither in virtual time nor in real time. */
 async function checkNode({ initial, node }: PlayCommand): Promise<void> {
-  const pool = await openPool(initial, {
-    isRealTime: node.clock === "real",
-    jobs: 1,
-    onFallback: (text) => printErr(`eddy play: ${text}`),
-  });
-  await pool.close();
+  const options = { isRealTime: node.clock === "real", jobs: 1, onFallback: note, onWarning: note };
+  const pool = await openPool(initial, options);
+  await pool[Symbol.asyncDispose]();
+}
+
+function note(text: string): void {
+  printErr(`eddy play: ${text}`);
 }

@@ -1,103 +1,105 @@
-/** Parses and validates the command line of `eddy test`. */
+/** Parses and validates the command line of `eddy test`. `fuzz` and `play` accept its options too. */
 
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
+import { completeSpec, type NodeSpec, type RunSpec } from "../../tester/spec.ts";
+import { readText } from "../../tester/store/text-file.ts";
 import {
-  CHALLENGES,
-  checkOptions,
-  completeOptions,
   findPartitioningSeed,
-  formatScenario,
-  nodeNames,
+  MAX_SEED_ATTEMPTS,
   partitionsNetwork,
-} from "../../tester/tester.ts";
-import { readText } from "../../tester/system.ts";
-import { NODE_OPTIONS } from "../node.ts";
+} from "../../tester/workloads/seeds.ts";
+import { checkOptions, nodeNames } from "../../tester/workloads/test-options.ts";
+import { NODE_OPTIONS, parseNodeArgs } from "../node.ts";
+import { commaList, asUsageError, UsageError } from "../option-values.ts";
 import {
   splitNodeArgs,
   tokenize,
   applyOptions,
   groupByName,
+  type Option,
   type OptionValues,
-  type Token,
 } from "../options.ts";
-import { commaList, asUsageError, UsageError } from "../option-values.ts";
-import { type SeededCommand } from "./instance.ts";
-import { boundedCount, MAX_SEED, OPTIONS } from "./options.ts";
-import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
+import { boundedCount, MAX_SEED, OPTIONS, OUTPUT } from "./options.ts";
+import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft, type TestCommand } from "./settings.ts";
 import { moveStrayWords } from "./stray-words.ts";
 
+/** A command line that has been split into options, but not yet interpreted. */
+export interface CommandLine {
+  readonly values: OptionValues;
+  readonly nodeArgs: readonly string[];
+  readonly notes: readonly string[];
+}
+
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
-export function parseTestArgs(args: readonly string[]): SeededCommand | undefined {
-  const split = splitNodeArgs(args);
-  const typed = tokenizeTestArgs(split.commandArgs);
-  const values = groupByName(typed);
-  if (values.has("help")) return undefined;
-  const { tokens, nodeArgs, notes } = moveStrayWords("test", OPTIONS, typed, split.nodeArgs);
-  const draft = buildDraft(withChallenge(values));
-  draft.notes.push(...notes);
-  validate(draft);
-  // The command that repeats this test contains the scenario's text rather than a file name,
-  // because the file may change.
-  const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
-  const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
-  const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
-  return ensurePartition({ ...draft, nodeArgs, repeatArgs }, values.has("seed"));
+export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
+  const line = readCommandLine("test", args);
+  return line && buildTestCommand(line);
 }
 
 /**
- * Ensures that a challenge with partitions really does partition the network. Some seeds cause no
- * partition. If such a seed was chosen at random, it is replaced by one that does cause a
- * partition. If the user gave such a seed, the seed is kept and the user is warned.
+ * Reads the arguments of a command that has `ownOptions` besides those of `eddy test`. Returns
+ * undefined for `--help`.
  */
-function ensurePartition(command: TestCommand, isSeedGiven: boolean): SeededCommand {
-  if (command.challenge === undefined) return command;
-  const seed = findPartitioningSeed(command);
-  if (seed === undefined) return command;
-  if (!isSeedGiven) return { ...command, seed, choosesSeeds: true };
-  if (partitionsNetwork(command)) return command;
-  const note = `seed ${command.seed} does not partition the network; --seed ${seed} does`;
-  return { ...command, notes: [...command.notes, note] };
-}
-
-/** The options that are not copied into the printed command that repeats a test. */
-const OMITTED_FROM_REPEAT: ReadonlySet<string> = new Set(
-  OPTIONS.filter(({ omitFromRepeat }) => omitFromRepeat).map(({ name }) => name),
-);
-
-function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
-  return tokenize(args, OPTIONS, (name) =>
+export function readCommandLine(
+  subcommand: string,
+  args: readonly string[],
+  ownOptions: readonly Option<never>[] = [],
+): CommandLine | undefined {
+  const options = [...ownOptions, ...OPTIONS];
+  const { commandArgs, nodeArgs } = splitNodeArgs(args);
+  const tokens = tokenize(commandArgs, options, (name) =>
     NODE_OPTIONS.some((option) => option.name === name)
       ? "; it is an option of eddy's built-in node, so pass it after --"
       : undefined,
   );
+  const values = groupByName(tokens);
+  if (values.has("help")) return undefined;
+  return { values, ...moveStrayWords(subcommand, options, tokens, nodeArgs) };
 }
-
-const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
 /**
- * Adds the preset options of the challenge that `--challenge` names. Options on the command line
- * override the preset. If the command line gives node names, the preset's node count is dropped.
+ * Options override `defaults`, which override the challenge's preset. Throws a UsageError if the
+ * options are invalid.
  */
-function withChallenge(values: OptionValues): OptionValues {
-  const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();
-  const args = CHALLENGES.find(({ name }) => name === challengeName)?.args;
-  const preset = new Map(groupByName(tokenizeTestArgs(args ?? [])));
-  if (NODE_NAME_OPTIONS.some((name) => values.has(name))) preset.delete("node-count");
-  return new Map([...preset, ...values]);
+export function buildTestCommand(line: CommandLine, defaults: Partial<RunSpec> = {}): TestCommand {
+  const { values, nodeArgs } = line;
+  const draft = buildDraft(line, defaults);
+  validate(draft, values);
+  const { spec, store, testCount, notes } = draft;
+  const flags = OUTPUT.filter(({ name, isFlag }) => isFlag && values.has(name));
+  const command = {
+    spec: { ...spec, node: withArgs(spec.node, nodeArgs) },
+    testCount,
+    choosesSeeds: false,
+    output: { ...draft.output, store, flags: flags.map(({ name }) => `--${name}`) },
+    notes,
+  };
+  return ensurePartition(command, values.has("seed") || defaults.seed !== undefined);
 }
 
-function buildDraft(values: OptionValues): Draft {
+/** True for `--concurrency 6`, which suits only one cluster size, unlike `--concurrency 2n`. */
+export function hasTotalConcurrency(values: OptionValues): boolean {
+  return /\d$/u.test(values.get("concurrency")?.at(-1) ?? "");
+}
+
+export const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
+
+function buildDraft({ values, notes }: CommandLine, defaults: Partial<RunSpec>): Draft {
+  const challenge = values.get("challenge")?.at(-1)?.toLowerCase();
   const nodes = readNodes(values);
+  // 32 bits, so that the seed is short enough to retype.
+  const seed = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
   const draft: Draft = {
-    ...DEFAULTS,
-    ...(nodes && { nodes }),
-    // 32 bits, so that the seed is short enough to retype.
-    seed: crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
-    notes: [],
+    spec: completeSpec({ challenge, seed, ...defaults, ...(nodes && { nodes }) }),
+    output: { ...DEFAULT_OUTPUT },
+    store: { ...DEFAULT_STORE },
+    notes: [...notes],
+    testCount: 1,
   };
-  const [first = ""] = draft.nodes;
-  if (draft.nodes.length === 1 && /^\d+$/u.test(first)) {
+  const { spec } = draft;
+  const [first = ""] = spec.nodes;
+  if (spec.nodes.length === 1 && /^\d+$/u.test(first)) {
     draft.notes.push(
       `testing a single node named ${first}; for ${first} nodes, use --node-count ${first}`,
     );
@@ -107,10 +109,46 @@ function buildDraft(values: OptionValues): Draft {
   }
   applyOptions(OPTIONS, values, draft);
   if (!values.has("concurrency")) {
-    const { workload, nodes } = draft;
-    draft.concurrency = completeOptions({ workload, nodes }).concurrency;
+    const { workload, nodes } = spec;
+    spec.concurrency = completeSpec({ challenge, workload, nodes }).concurrency;
   }
   return draft;
+}
+
+function withArgs(node: NodeSpec, args: readonly string[]): NodeSpec {
+  if (node.kind !== "built-in") return { ...node, args };
+  const parsed = asUsageError(
+    (message) => `node arguments: ${message}`,
+    () => parseNodeArgs(args),
+  );
+  if (parsed === undefined) {
+    throw new UsageError("node arguments: --help cannot be passed to the node; run eddy --help");
+  }
+  return { kind: "built-in", options: parsed.node, logLevel: parsed.logLevel, data: parsed.data };
+}
+
+/**
+ * Ensures that a challenge with partitions really does partition the network. Some seeds cause no
+ * partition. If such a seed was chosen at random, it is replaced by one that does cause a
+ * partition. If the user gave such a seed, the seed is kept and the user is warned.
+ */
+function ensurePartition(command: TestCommand, isSeedGiven: boolean): TestCommand {
+  const { spec, notes } = command;
+  if (spec.challenge === undefined) return command;
+  const seed = findPartitioningSeed(spec);
+  if (seed === undefined) return command;
+  if (!isSeedGiven) return { ...command, spec: { ...spec, seed }, choosesSeeds: true };
+  if (partitionsNetwork(spec)) return command;
+  const note = `seed ${spec.seed} does not partition the network; --seed ${seed} does`;
+  return { ...command, notes: [...notes, note] };
+}
+
+/** Returns the test at position `index` of the command's `--test-count` tests, counting from 1. */
+export function nthTest({ spec, choosesSeeds }: TestCommand, index: number): RunSpec {
+  if (!choosesSeeds || index === 1) return { ...spec, seed: spec.seed + index - 1 };
+  // Each test searches its own range of seeds, so that no two tests end up with the same seed.
+  const seed = spec.seed + (index - 1) * MAX_SEED_ATTEMPTS;
+  return { ...spec, seed: findPartitioningSeed({ ...spec, seed }) ?? seed };
 }
 
 /** Returns the node names, or undefined if no option specifies them. */
@@ -158,15 +196,15 @@ function readNodesFile(path: string): readonly string[] {
 }
 
 /** Throws a UsageError if options conflict. */
-function validate(draft: Draft): void {
-  const { isVirtual, bin, shellCommand, testCount, seed } = draft;
-  if (shellCommand !== undefined && bin !== undefined) {
+function validate({ spec, testCount }: Draft, values: OptionValues): void {
+  const { seed } = spec;
+  if (values.has("bin") && values.has("command")) {
     throw new UsageError("--bin and --command both specify the node; use only one");
   }
-  if (!draft.hasJitter && !isVirtual) {
+  if (!spec.hasJitter && spec.clock === "real") {
     throw new UsageError("--no-jitter requires --virtual: real-time runs always have jitter");
   }
-  asUsageError(String, () => checkOptions(draft));
+  asUsageError(String, () => checkOptions(spec));
   if (seed > MAX_SEED - testCount + 1) {
     throw new UsageError(
       `--test-count ${testCount} from seed ${seed} would need seeds above ${MAX_SEED}`,

@@ -1,7 +1,8 @@
 /** The output that scripts written for Maelstrom search: its closing line, and jepsen.log. */
 
 import { join } from "node:path";
-import { writeText, type Results } from "../../tester/system.ts";
+import { type Results } from "../../tester/store/results.ts";
+import { writeText } from "../../tester/store/text-file.ts";
 import { ExitCode } from "../exit.ts";
 
 /** Maelstrom's closing lines, without their emoticons, by exit code. */

@@ -4,29 +4,25 @@
  */
 
 import { existsSync } from "node:fs";
-import {
-  CHALLENGES,
-  DEFAULT_OPTIONS,
-  FAULTS,
-  GROUP_KINDS,
-  LATENCY_DISTRIBUTIONS,
-  parseModels,
-  parseScenario,
-  PARTITION_KINDS,
-  shellQuote,
-  TARGET_KINDS,
-  TOPOLOGIES,
-  WORKLOAD_NAMES,
-  type AvailabilityGoal,
-  type FaultName,
-  type Scenario,
-} from "../../tester/tester.ts";
-import { HISTORY_FORMATS, readText } from "../../tester/system.ts";
+import { parseModels } from "../../tester/checkers/txn/models.ts";
+import { shellQuote } from "../../tester/history/text.ts";
+import { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "../../tester/run/faults/groups.ts";
+import { FAULTS, type FaultName } from "../../tester/run/faults/kinds.ts";
+import { parseScenario, type Scenario } from "../../tester/run/faults/scenario.ts";
+import { LATENCY_DISTRIBUTIONS } from "../../tester/run/network.ts";
+import { TOPOLOGIES } from "../../tester/run/options.ts";
+import { DEFAULT_SPEC, type NodeSpec } from "../../tester/spec.ts";
+import { HISTORY_FORMATS } from "../../tester/store/run-writer.ts";
+import { readText } from "../../tester/store/text-file.ts";
+import { CHALLENGES } from "../../tester/verdict/challenge.ts";
+import { type AvailabilityGoal } from "../../tester/verdict/stats.ts";
+import { getWorkload, WORKLOAD_NAMES } from "../../tester/workloads/index.ts";
 import {
   HELP_OPTION,
   disable,
   defineOption,
   fieldSetter,
+  partSetter,
   enable,
   type OptionBehaviour,
   type Option,
@@ -41,9 +37,11 @@ import {
   UsageError,
   type Parser,
 } from "../option-values.ts";
-import { DEFAULTS, type Draft } from "./settings.ts";
+import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft } from "./settings.ts";
 
-const set = fieldSetter<Draft>(DEFAULTS);
+const set = partSetter<Draft, "spec">("spec", DEFAULT_SPEC);
+const setOutput = partSetter<Draft, "output">("output", DEFAULT_OUTPUT);
+const setStore = partSetter<Draft, "store">("store", DEFAULT_STORE);
 
 export const MAX_SEED: number = Number.MAX_SAFE_INTEGER;
 
@@ -82,13 +80,19 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
     "--bin FILE",
     "the node's executable (default: eddy's built-in node). When a node is killed, so are its " +
       "child processes, unless they have called setsid",
-    set("bin", nonBlank("the path of an executable file, such as ./my-node")),
+    set("node", (option, input): NodeSpec => {
+      const path = nonBlank("the path of an executable file, such as ./my-node")(option, input);
+      return { kind: "bin", path, args: [] };
+    }),
   ),
   defineOption(
     "--command LINE",
     "shell command that starts a node, run in the current directory. If the node needs " +
       "compiling, build it first and use --bin",
-    set("shellCommand", nonBlank("a shell command, such as 'python3 node.py'")),
+    set("node", (option, input): NodeSpec => {
+      const line = nonBlank("a shell command, such as 'python3 node.py'")(option, input);
+      return { kind: "command", line, args: [] };
+    }),
   ),
   defineOption(
     "--challenge NAME",
@@ -108,7 +112,6 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   ),
   defineOption("--seed N", "seed for the workload, faults and latencies", {
     ...set("seed", integer(0, MAX_SEED)),
-    omitFromRepeat: true,
     default: "random; if the challenge has partitions, a random seed that causes at least one",
   }),
 ];
@@ -192,7 +195,7 @@ function requiresFault(
     ...behaviour,
     set(draft, input, option) {
       behaviour.set?.(draft, input, option);
-      if (draft.faults.includes(fault)) return;
+      if (draft.spec.faults.includes(fault)) return;
       draft.notes.push(`--${option} has no effect without --nemesis ${fault}`);
     },
   };
@@ -257,15 +260,14 @@ Times are relative to the start of the workload. "cut A to B" drops everything t
 names a file, the steps are read from that file`,
     {
       set(draft, input) {
-        draft.scenario = readScenario(input, draft.nodes);
+        draft.spec.scenario = readScenario(input, draft.spec.nodes);
         // The runtime has already replaced any invalid bytes in the command line.
         if (input.includes("\uFFFD")) {
           draft.notes.push("--scenario contains U+FFFD, so the command line may not be in UTF-8");
         }
-        if (draft.scenario.length > 0) return;
+        if (draft.spec.scenario.length > 0) return;
         draft.notes.push(`--scenario ${shellQuote(input)} has no steps`);
       },
-      omitFromRepeat: true,
     },
   ),
 ];
@@ -277,7 +279,7 @@ const CHECKING: readonly Option<Draft>[] = [
     "consistency models that transactions must satisfy, as named by Elle",
     {
       set: setModels,
-      default: DEFAULT_OPTIONS.consistencyModels.join(),
+      default: DEFAULT_SPEC.consistencyModels.join(),
     },
   ),
   defineOption(
@@ -300,7 +302,7 @@ const EXECUTION: readonly Option<Draft>[] = [
     "run in virtual time, as fast as the CPU allows. The same options and seed always give the " +
       "same run. On Linux, virtual time works with any executable; on other systems, only with " +
       "the built-in node and programs built on eddy's library",
-    set("isVirtual", enable),
+    { set: (draft) => void (draft.spec.clock = "virtual") },
   ),
   defineOption(
     "--no-jitter",
@@ -311,34 +313,45 @@ const EXECUTION: readonly Option<Draft>[] = [
     "--test-count N",
     "run N tests with different seeds, counting up from --seed, and stop at the first test " +
       "that does not pass",
-    { ...set("testCount", integer(1, MAX_SEED)), omitFromRepeat: true },
+    fieldSetter<Draft>({ testCount: 1 })("testCount", integer(1, MAX_SEED)),
   ),
 ];
 
-const OUTPUT: readonly Option<Draft>[] = [
-  defineOption("--open", "open the run's report.html in the browser", set("opensReport", enable)),
+export const HISTORY_HELP: string =
+  "how to store the history: full (Maelstrom's format), compact (for long runs; each read of " +
+  "a set is stored as a difference from an earlier read), or none";
+
+export const OUTPUT: readonly Option<Draft>[] = [
+  defineOption(
+    "--open",
+    "open the run's report.html in the browser",
+    setOutput("opensReport", enable),
+  ),
   defineOption(
     "--store DIR",
     "directory for results",
-    set("storeDir", nonBlank("a directory, such as store")),
+    setStore("directory", nonBlank("a directory, such as store")),
   ),
+  defineOption("--history FORMAT", HISTORY_HELP, setStore("historyFormat", oneOf(HISTORY_FORMATS))),
   defineOption(
-    "--history FORMAT",
-    "how to store the history: full (Maelstrom's format), compact (for long runs; each read of " +
-      "a set is stored as a difference from an earlier read), or none",
-    set("historyFormat", oneOf(HISTORY_FORMATS)),
+    "--edn",
+    "print the results as EDN before the summary",
+    setOutput("printsEdn", enable),
   ),
-  defineOption("--edn", "print the results as EDN before the summary", set("printsEdn", enable)),
   defineOption(
     "--json",
     "print one JSON object on stdout, with the contents of results.json and details of the run; " +
       "send all other output to stderr",
-    set("isJson", enable),
+    setOutput("isJson", enable),
   ),
-  defineOption("--verbose", "log operations", set("isVerbose", enable)),
-  defineOption("--log-stderr", "log the nodes' stderr", set("logsStderr", enable)),
-  defineOption("--log-net-send", "log messages sent", set("logsNetSend", enable)),
-  defineOption("--log-net-recv", "log messages received or dropped", set("logsNetRecv", enable)),
+  defineOption("--verbose", "log operations", setOutput("isVerbose", enable)),
+  defineOption("--log-stderr", "log the nodes' stderr", setOutput("logsStderr", enable)),
+  defineOption("--log-net-send", "log messages sent", setOutput("logsNetSend", enable)),
+  defineOption(
+    "--log-net-recv",
+    "log messages received or dropped",
+    setOutput("logsNetRecv", enable),
+  ),
 ];
 
 /** The help sections that follow the common options. */
@@ -369,8 +382,7 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
     "--ssh-private-key FILE",
     "--strict-host-key-checking",
     "--no-ssh",
-    // The SSH options may include a password, so leave them out of the command that repeats a test.
-  ].map((heading) => defineOption<Draft>(heading, "", { omitFromRepeat: true })),
+  ].map((heading) => defineOption<Draft>(heading, "")),
   ...["--hiccup-interval S", "--hiccup-length MS", "--hiccup-targets LIST"].map((heading) =>
     defineOption<Draft>(heading, "", {
       set({ notes }, _, name) {
@@ -408,8 +420,8 @@ function unsupported(heading: string, reason: string): Option<Draft> {
 /** Accepts a count such as `10`, or a per-node multiple such as `2n`. */
 function setConcurrency(draft: Draft, input: string): void {
   const [, digits, n] = /^(\d+)(n?)$/iu.exec(input) ?? [];
-  draft.concurrency = Number(digits) * (n ? draft.nodes.length : 1);
-  if (draft.concurrency >= 1 && draft.concurrency <= MAX_COUNT) return;
+  draft.spec.concurrency = Number(digits) * (n ? draft.spec.nodes.length : 1);
+  if (draft.spec.concurrency >= 1 && draft.spec.concurrency <= MAX_COUNT) return;
   throw new UsageError(
     "--concurrency must be a number of clients such as 10, or a multiple of the node count such " +
       `as 2n, up to ${MAX_COUNT} in total, not "${input}"`,
@@ -417,14 +429,15 @@ function setConcurrency(draft: Draft, input: string): void {
 }
 
 function setIsolatedNode(draft: Draft, input: string, option: string): void {
-  draft.isolatedNode = oneOf(draft.nodes)(option, input);
-  if (draft.partitionKinds.includes("one")) return;
+  draft.spec.isolatedNode = oneOf(draft.spec.nodes)(option, input);
+  if (draft.spec.partitionKinds.includes("one")) return;
   draft.notes.push(`--${option} has no effect without --partition-kinds one`);
 }
 
 function setModels(draft: Draft, input: string, option: string): void {
-  if (draft.workload.startsWith("txn-")) draft.consistencyModels = consistencyModels(option, input);
-  else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
+  if (getWorkload(draft.spec.workload).hasTransactions)
+    draft.spec.consistencyModels = consistencyModels(option, input);
+  else draft.notes.push(`--${option} has no effect on the ${draft.spec.workload} workload`);
 }
 
 /** If `input` names an existing file, parses that file as a scenario. Otherwise parses `input`. */

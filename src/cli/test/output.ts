@@ -1,24 +1,41 @@
 /** Prints the outcome of a test, for people and for scripts. */
 
 import { join } from "node:path";
-import {
-  describeException,
-  failuresIn,
-  formatWarningHeading,
-  type CheckedRun,
-  type Outcome,
-} from "../../tester/tester.ts";
-import { describeLog } from "../../tester/system.ts";
+import { toArgs } from "../../tester/args.ts";
+import { type RunFacts, type RunResult } from "../../tester/execute.ts";
+import { describeException } from "../../tester/run/logged-exceptions.ts";
+import { describeLog } from "../../tester/run/nodes/failures.ts";
+import { type Outcome } from "../../tester/run/outcome.ts";
+import { failuresIn } from "../../tester/shrink/failure.ts";
+import { completeSpec, type RunSpec } from "../../tester/spec.ts";
+import { type Results } from "../../tester/store/results.ts";
+import { formatWarningHeading } from "../../tester/verdict/summary.ts";
 import { ExitCode } from "../exit.ts";
 import { formatCommandLine } from "../self.ts";
 import { printOut, type Stream } from "../terminal.ts";
 import { formatSummary, wrap } from "../text.ts";
-import { type TestInstance, type TestResult } from "./instance.ts";
 import { CLOSING_LINES } from "./maelstrom-output.ts";
-import { DEFAULTS, type TestCommand } from "./settings.ts";
+import { DEFAULT_STORE, type TestCommand } from "./settings.ts";
+
+/** One of a command's `--test-count` tests. Its `spec` has its own seed. */
+export interface Test extends TestCommand {
+  /** Position in the sequence of tests, starting at 1. */
+  readonly index: number;
+  /** The arguments that repeat this test. */
+  readonly args: readonly string[];
+  /** The stream for human-readable output: stderr with `--json`, otherwise stdout. */
+  readonly out: Stream;
+}
+
+/** How a test ended, even if the harness failed. There are results only if there is a verdict. */
+export interface Ending {
+  readonly run: RunFacts;
+  readonly exitCode: number;
+  readonly results?: Results;
+}
 
 /** Prints protocol violations and warnings. */
-export function printIncidents({ out }: TestInstance, { violations, warnings }: Outcome): void {
+export function printIncidents(out: Stream, { violations, warnings }: Outcome): void {
   for (const { message } of violations) out.print(`${wrap(message)}\n`);
   for (const warning of warnings) {
     const heading = formatWarningHeading(warning);
@@ -45,20 +62,16 @@ export function printLogs(out: Stream, path: string, { violations, exceptions }:
 }
 
 /** Prints the summary, followed by the paths and commands for investigating the run. */
-export function printVerdict(
-  { command, out }: TestInstance,
-  path: string,
-  checked: CheckedRun,
-): void {
-  const { summary } = checked;
+export function printVerdict({ output, out }: Test, path: string, result: RunResult): void {
+  const { summary } = result;
   out.print(formatSummary(summary, out.paint));
   out.print(`\nResults: ${path}`);
   if (summary.validity === false || summary.caveats.length > 0) {
     out.print(`Report:  ${join(path, "report.html")}`);
   }
-  if (failuresIn(checked).length === 0) return;
-  const { storeDir } = command;
-  const storeArgs = storeDir === DEFAULTS.storeDir ? [] : [storeDir];
+  if (failuresIn(result).length === 0) return;
+  const { directory } = output.store;
+  const storeArgs = directory === DEFAULT_STORE.directory ? [] : [directory];
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
@@ -67,22 +80,23 @@ export function printVerdict(
  * JSON or EDN.
  */
 export function printFooter(
-  { command, index, out }: TestInstance,
-  { run: { end, exitCode, repeat, reason }, results }: TestResult,
+  { spec, output, testCount, index, args, out }: Test,
+  { run: { end, reason }, exitCode, results }: Ending,
   path: string | undefined,
   outcome: Outcome | undefined,
 ): void {
+  const repeat = formatCommandLine(args);
   const hasPassed = exitCode === ExitCode.valid;
   if (!hasPassed && end !== "aborted") {
-    out.print(`Repeat:  ${repeat}${command.isVirtual ? "" : TIMING_CAVEAT}`);
+    out.print(`Repeat:  ${repeat}${spec.clock === "virtual" ? "" : TIMING_CAVEAT}`);
   }
-  if (hasPassed && index === command.testCount) suggestFuzzing(command, out);
-  if (command.isJson && (!hasPassed || index === command.testCount)) {
+  if (hasPassed && index === testCount) suggestFuzzing(spec, out);
+  if (output.isJson && (!hasPassed || index === testCount)) {
     // The JSON output contains this summary and, if there is a verdict, all of results.json.
     const summary = {
       end,
       "exit-code": exitCode,
-      seed: command.seed,
+      seed: spec.seed,
       "test-count": index,
       store: path ?? null,
       repeat,
@@ -96,7 +110,7 @@ export function printFooter(
   }
   // When stdout is piped, it ends with Maelstrom's closing line and the verdict as EDN.
   const closingLine = CLOSING_LINES.get(exitCode);
-  if (command.isJson || out.isTerminal || closingLine === undefined) return;
+  if (output.isJson || out.isTerminal || closingLine === undefined) return;
   out.print(closingLine);
   if (results) out.print(results.line);
 }
@@ -104,16 +118,11 @@ export function printFooter(
 /**
  * Suggests `eddy fuzz` after a user's node passes a challenge, since one test can miss rare bugs.
  */
-function suggestFuzzing(command: TestCommand, out: Stream): void {
-  const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
-  if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
+function suggestFuzzing({ challenge, node, clock }: RunSpec, out: Stream): void {
+  if (challenge === undefined || node.kind === "built-in") return;
   // Leave out the test's other options, because `eddy fuzz` varies only the settings that its
   // command line does not specify.
-  const args = ["fuzz", "--challenge", challenge];
-  if (isVirtual) args.push("--virtual");
-  if (bin !== undefined) args.push("--bin", bin);
-  if (shellCommand !== undefined) args.push("--command", shellCommand);
-  if (nodeArgs.length > 0) args.push("--", ...nodeArgs);
+  const args = ["fuzz", ...toArgs(completeSpec({ challenge, node, clock }), [])];
   out.print(`One run can miss rare bugs. Search for them with: ${formatCommandLine(args)}`);
 }
 

@@ -1,24 +1,24 @@
-/** The parsed form of an `eddy test` command line, and its defaults. */
+/** The parsed form of an `eddy test` command line. */
 
-import { DEFAULT_OPTIONS, type AvailabilityGoal, type TestOptions } from "../../tester/tester.ts";
-import { type HistoryFormat } from "../../tester/system.ts";
+import { type RunSpec } from "../../tester/spec.ts";
+import { type HistoryFormat } from "../../tester/store/run-writer.ts";
 
-/** A parsed command line. With `--test-count`, `seed` determines the seeds of all the tests. */
-export interface TestCommand extends TestOptions {
+export interface TestCommand {
+  /** The first test. With `--test-count`, its seed determines the seeds of the others. */
+  readonly spec: RunSpec;
   readonly testCount: number;
-  readonly isVirtual: boolean;
-  /** The node's executable, as typed. Undefined for the built-in node. */
-  readonly bin: string | undefined;
-  /** A shell command that starts the node, as an alternative to `bin`. */
-  readonly shellCommand: string | undefined;
-  readonly availability: AvailabilityGoal | undefined;
-  /** If true, a node must not lose any data when it is killed. */
-  readonly isDurable: boolean;
-  /** The name of the Gossip Glomers challenge whose limits the test must stay within. */
-  readonly challenge: string | undefined;
-  /** The parent directory of all run directories. */
-  readonly storeDir: string;
-  readonly historyFormat: HistoryFormat;
+  /**
+   * If true, each test's seed is chosen so that the nemesis will partition the network. Otherwise
+   * the tests use consecutive seeds.
+   */
+  readonly choosesSeeds: boolean;
+  readonly output: OutputOptions;
+  /** Warnings about options that are accepted, but are probably not what the user intended. */
+  readonly notes: readonly string[];
+}
+
+export interface OutputOptions {
+  readonly store: StoreOptions;
   /** If true, stdout carries a single JSON object and nothing else. */
   readonly isJson: boolean;
   /** If true, the results are printed as EDN before the summary. */
@@ -28,34 +28,20 @@ export interface TestCommand extends TestOptions {
   readonly logsStderr: boolean;
   readonly logsNetSend: boolean;
   readonly logsNetRecv: boolean;
-  /** Warnings about options that are accepted, but are probably not what the user intended. */
-  readonly notes: string[];
-  /** The arguments after `--`, which are passed to the node. */
-  readonly nodeArgs: readonly string[];
-  /**
-   * The command-line arguments needed to repeat this test, except for `--seed`, `--test-count` and
-   * the arguments in `nodeArgs`.
-   */
-  readonly repeatArgs: readonly string[];
+  /** The flags above that are set, as arguments. The command that repeats a test keeps them. */
+  readonly flags: readonly string[];
 }
 
-/**
- * A TestCommand under construction. `nodes` is set first, so the code that applies any other option
- * can rely on `nodes`.
- */
-export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
+export interface StoreOptions {
+  /** The parent directory of all run directories. */
+  readonly directory: string;
+  readonly historyFormat: HistoryFormat;
+}
 
-export const DEFAULTS: TestCommand = {
-  ...DEFAULT_OPTIONS,
-  testCount: 1,
-  isVirtual: false,
-  bin: undefined,
-  shellCommand: undefined,
-  availability: undefined,
-  isDurable: false,
-  challenge: undefined,
-  storeDir: "store",
-  historyFormat: "full",
+export const DEFAULT_STORE: StoreOptions = { directory: "store", historyFormat: "full" };
+
+export const DEFAULT_OUTPUT: OutputOptions = {
+  store: DEFAULT_STORE,
   isJson: false,
   printsEdn: false,
   opensReport: false,
@@ -63,7 +49,16 @@ export const DEFAULTS: TestCommand = {
   logsStderr: false,
   logsNetSend: false,
   logsNetRecv: false,
-  notes: [],
-  nodeArgs: [],
-  repeatArgs: [],
+  flags: [],
 };
+
+export type Mutable<Fields> = { -readonly [Field in keyof Fields]: Fields[Field] };
+
+/** A TestCommand under construction. Options can rely on `spec.nodes`, which is set first. */
+export interface Draft {
+  readonly spec: Mutable<RunSpec>;
+  readonly output: Mutable<OutputOptions>;
+  readonly store: Mutable<StoreOptions>;
+  readonly notes: string[];
+  testCount: number;
+}

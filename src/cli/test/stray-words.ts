@@ -1,13 +1,11 @@
 /** Handles stray words: arguments before `--` that are neither options nor their values. */
 
-import { shellQuote } from "../../tester/tester.ts";
+import { shellQuote } from "../../tester/history/text.ts";
 import { UsageError } from "../option-values.ts";
 import { POSITIONAL, type Option, type Token } from "../options.ts";
 import { formatCommandLine } from "../self.ts";
 
 export interface SortedArgs {
-  /** The options, without any stray words. */
-  readonly tokens: readonly Token[];
   readonly nodeArgs: readonly string[];
   readonly notes: readonly string[];
 }
@@ -24,14 +22,14 @@ export function moveStrayWords(
 ): SortedArgs {
   const tokens = allTokens.filter(({ name }) => name !== POSITIONAL);
   const words = allTokens.filter(({ name }) => name === POSITIONAL).map(({ value }) => value);
-  if (words.length === 0) return { tokens, nodeArgs, notes: [] };
+  if (words.length === 0) return { nodeArgs, notes: [] };
 
   const shown = words.map(shellQuote).join(" ");
   const hasBin = tokens.some(({ name }) => name === "bin");
   const intended = options.find(({ name }) => words.some((word) => resembles(word, name)));
   if (hasBin && intended === undefined) {
     const note = `passing ${shown} to the node, as Maelstrom does; node arguments belong after --`;
-    return { tokens, nodeArgs: [...words, ...nodeArgs], notes: [note] };
+    return { nodeArgs: [...words, ...nodeArgs], notes: [note] };
   }
 
   const hasNode = hasBin || tokens.some(({ name }) => name === "command");

@@ -3,7 +3,11 @@
  * message, or by dragging a line to partition the network.
  */
 
-import { type Scenario, type ScenarioAction, type ScenarioValue } from "../../tester/tester.ts";
+import {
+  type Scenario,
+  type ScenarioAction,
+  type ScenarioValue,
+} from "../../tester/run/faults/scenario.ts";
 import { getErrorMessage } from "../../node/errors.ts";
 import { clusterStatusAt } from "../../view/run/cluster.ts";
 import { button, element, svgElement } from "../../view/page/dom.ts";

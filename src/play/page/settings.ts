@@ -3,7 +3,8 @@
  * form is parsed by the same code as a shared URL.
  */
 
-import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
+import { parseScenario, ScenarioError } from "../../tester/run/faults/scenario.ts";
+import { nodeNames } from "../../tester/workloads/test-options.ts";
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { parseFragment } from "../url-fragment.ts";
 import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";

@@ -1,8 +1,9 @@
 /** The Share panel: offers a link to the run, and the command that reproduces it in a terminal. */
 
-import { shellQuote } from "../../tester/tester.ts";
+import { shellQuote } from "../../tester/history/text.ts";
 import { button, copyText, element } from "../../view/page/dom.ts";
-import { commandArgs, splitContenders } from "../experiment.ts";
+import { toArgs } from "../../tester/args.ts";
+import { splitContenders, toSpec } from "../experiment.ts";
 import { currentExperiment, shownRuns } from "../state.ts";
 import { currentLink } from "./location.ts";
 import { type Store } from "./store.ts";
@@ -57,7 +58,10 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
         ];
       }
       const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
-      return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(shellQuote));
+      return copyableCommand(
+        suffix,
+        ["eddy", "test", ...toArgs(toSpec(contender))].map(shellQuote),
+      );
     });
     commands.replaceChildren(...parts);
   });

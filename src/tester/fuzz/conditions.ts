@@ -7,7 +7,8 @@
 import { pluralize } from "../history/text.ts";
 import { type Scenario } from "../run/faults/scenario.ts";
 import { nodeNames } from "../workloads/test-options.ts";
-import { clientsPerNode, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
+import { clientsPerNode, withNodes, type SearchSpace } from "./space.ts";
+import { type RunSpec } from "../spec.ts";
 
 export interface Condition {
   readonly name: "latency" | "node-count" | "concurrency" | "partition" | "idle";
@@ -16,7 +17,7 @@ export interface Condition {
   /** The `eddy fuzz` arguments that exclude this condition from the search. */
   readonly args: readonly string[];
   /** The same run without this condition. */
-  readonly control: FuzzRun;
+  readonly control: RunSpec;
 }
 
 /**
@@ -25,7 +26,7 @@ export interface Condition {
  */
 const MIN_IDLE_MS = 2000;
 
-export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly Condition[] {
+export function unusualConditions(run: RunSpec, { base }: SearchSpace): readonly Condition[] {
   const conditions: Condition[] = [];
   const { latencyMs, latencyDistribution } = base;
   const isOtherDistribution = run.latencyDistribution !== latencyDistribution;
@@ -92,7 +93,7 @@ const MAX_ORDINARY_RUN_SECONDS = 5;
  * Returns a short version of the user's own test. If this version also shows the failure, then the
  * failure does not depend on any unusual condition.
  */
-export function ordinaryRun({ base }: SearchSpace): FuzzRun {
+export function ordinaryRun({ base }: SearchSpace): RunSpec {
   if (base.scenario.length > 0) return base;
   return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, MAX_ORDINARY_RUN_SECONDS) };
 }

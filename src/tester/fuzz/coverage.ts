@@ -3,8 +3,8 @@
  * this coverage when it finishes. Memory use does not grow with the number of runs.
  */
 
+import { type RunResult } from "../execute.ts";
 import { formatList, pluralize } from "../history/text.ts";
-import { type Observation } from "./suspects.ts";
 import { clientsPerNode, usesKeys } from "./space.ts";
 
 type Range = readonly [min: number, max: number];
@@ -18,21 +18,20 @@ export class Coverage {
   readonly #distributions = new Set<string>();
   readonly #faults = new Set<string>();
 
-  record({ command, outcome, checked }: Observation): void {
-    const operationCount = outcome.history.filter(
-      ({ type, isFinal }) => type === "invoke" && !isFinal,
-    ).length;
+  record(result: RunResult): void {
+    const { spec, verdict } = result;
+    const operationCount = countOperations(result);
     this.runCount++;
     this.operationCount += operationCount;
     this.#extend("operations", operationCount);
-    this.#extend("nodes", command.nodes.length);
-    this.#extend("clients-per-node", Math.ceil(clientsPerNode(command)));
-    if (usesKeys(command)) this.#extend("keys", command.keyCount);
-    this.#extend("latency-ms", command.latencyMs);
-    if (command.latencyMs > 0) this.#distributions.add(command.latencyDistribution);
-    for (const { kind, startMs, endMs } of checked.verdict?.faults ?? []) {
+    this.#extend("nodes", spec.nodes.length);
+    this.#extend("clients-per-node", Math.ceil(clientsPerNode(spec)));
+    if (usesKeys(spec)) this.#extend("keys", spec.keyCount);
+    this.#extend("latency-ms", spec.latencyMs);
+    if (spec.latencyMs > 0) this.#distributions.add(spec.latencyDistribution);
+    for (const { kind, startMs, endMs } of verdict?.faults ?? []) {
       this.#faults.add(kind);
-      this.#extend("fault-ms", Math.round((endMs ?? command.timeLimitSeconds * 1000) - startMs));
+      this.#extend("fault-ms", Math.round((endMs ?? spec.timeLimitSeconds * 1000) - startMs));
     }
   }
 
@@ -70,4 +69,9 @@ export class Coverage {
     const [min, max] = this.#ranges.get(measure) ?? [value, value];
     this.#ranges.set(measure, [Math.min(min, value), Math.max(max, value)]);
   }
+}
+
+/** The number of operations before the final reads. */
+export function countOperations({ history }: RunResult): number {
+  return history.filter(({ type, isFinal }) => type === "invoke" && !isFinal).length;
 }

@@ -13,7 +13,8 @@ import { getWorkload } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { appliesTo, generateFaults } from "./faults.ts";
 import { generateOperations } from "./operations.ts";
-import { clientsPerNode, usesKeys, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
+import { clientsPerNode, usesKeys, withNodes, type SearchSpace } from "./space.ts";
+import { type RunSpec } from "../spec.ts";
 
 /** The number of runs that it takes for the size limits to double. */
 const RUNS_PER_DOUBLING = 12;
@@ -43,7 +44,7 @@ const MAX_SCRIPTED_OPERATIONS = 60;
 const MAX_SCRIPT_MS = 10_000;
 
 /** Returns run number `index`, counting from 0. The same space and index give the same run. */
-export function generateRun(space: SearchSpace, index: number): FuzzRun {
+export function generateRun(space: SearchSpace, index: number): RunSpec {
   const { base, fixed } = space;
   const random = new Random(base.seed, `fuzz run ${index}`);
   const seed = random.below(1_000_000);
@@ -67,7 +68,7 @@ export function generateRun(space: SearchSpace, index: number): FuzzRun {
  * has set explicitly. `growth` is the factor by which the size limits have grown since the first
  * run.
  */
-function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: number): FuzzRun {
+function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: number): RunSpec {
   let run = base;
   if (!fixed.has("nodes")) {
     const maxCount = Math.min(base.nodes.length, 2 * growth);
@@ -93,7 +94,7 @@ function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: numbe
   return run;
 }
 
-function withScript(random: Random, space: SearchSpace, run: FuzzRun, growth: number): FuzzRun {
+function withScript(random: Random, space: SearchSpace, run: RunSpec, growth: number): RunSpec {
   const { base, fixed } = space;
   const maxMs = fixed.has("timeLimit") ? base.timeLimitSeconds * 1000 : Infinity;
   const maxCount = Math.min(MAX_SCRIPTED_OPERATIONS, 6 * growth);
@@ -104,7 +105,7 @@ function withScript(random: Random, space: SearchSpace, run: FuzzRun, growth: nu
   return withFaults(random, space, { ...run, rate: 0 }, plan);
 }
 
-function withRandomLoad(random: Random, space: SearchSpace, run: FuzzRun, growth: number): FuzzRun {
+function withRandomLoad(random: Random, space: SearchSpace, run: RunSpec, growth: number): RunSpec {
   const { base, fixed } = space;
   const minSeconds = Math.max(1, Math.ceil((base.scenario.at(-1)?.atMs ?? 0) / 1000));
   const maxSeconds = Math.max(minSeconds, Math.min(base.timeLimitSeconds / 4, growth));
@@ -122,7 +123,7 @@ function withRandomLoad(random: Random, space: SearchSpace, run: FuzzRun, growth
 }
 
 /** Sometimes adds faults to a script. Sets the time limit to cover every step. */
-function withFaults(random: Random, space: SearchSpace, run: FuzzRun, script: Plan): FuzzRun {
+function withFaults(random: Random, space: SearchSpace, run: RunSpec, script: Plan): RunSpec {
   const { base, fixed } = space;
   const lastOperationMs = lastStepMs(script);
   const kinds = space.faults.filter((kind) => appliesTo(run.nodes, kind));

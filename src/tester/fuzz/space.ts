@@ -1,15 +1,19 @@
 /** The space of runs that the fuzzer searches. */
 
 import { type FaultName } from "../run/faults/kinds.ts";
-import { hasFinalPhase } from "../shrink/plan.ts";
+import { type RunSpec } from "../spec.ts";
 import { findLimits } from "../verdict/challenge.ts";
-import { type AvailabilityGoal } from "../verdict/stats.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
-/** The settings of one run. */
-export interface FuzzRun extends TestOptions {
-  readonly availability: AvailabilityGoal | undefined;
+export interface FuzzOptions {
+  readonly space: SearchSpace;
+  /** The time budget for the search. Confirming and shrinking can take longer. */
+  readonly seconds: number;
+  /** The maximum number of generated runs. */
+  readonly maxRuns: number;
+  /** The maximum number of concurrent runs, if the pool has one. */
+  readonly jobs: number | undefined;
 }
 
 /** An aspect of a run that the fuzzer varies, unless the user has set it explicitly. */
@@ -34,22 +38,22 @@ export interface SearchSpace {
    * The test that `eddy test` would run with the user's options. Its seed determines the sequence
    * of generated runs.
    */
-  readonly base: FuzzRun;
+  readonly base: RunSpec;
+  /** The user's challenge. `base` has none, because its limits apply only under its own settings. */
+  readonly challenge: string | undefined;
   /** The dimensions that the user has set explicitly. The fuzzer does not vary them. */
   readonly fixed: ReadonlySet<Dimension>;
   /** The kinds of fault that may be injected. */
   readonly faults: readonly FaultName[];
 }
 
-export function makeSearchSpace(
-  base: FuzzRun,
-  fixed: ReadonlySet<Dimension>,
-  challenge: string | undefined,
-): SearchSpace {
+export function makeSearchSpace(spec: RunSpec, fixed: ReadonlySet<Dimension>): SearchSpace {
+  const { challenge } = spec;
+  const base = { ...spec, challenge: undefined };
   // The challenges with performance limits (3d and 3e) are measured without faults. A solution to
   // either challenge must still tolerate partitions, so the fuzzer adds partitions.
   const addsPartitions = findLimits(challenge) !== undefined && base.faults.length === 0;
-  return { base, fixed, faults: addsPartitions ? ["partition"] : base.faults };
+  return { base, challenge, fixed, faults: addsPartitions ? ["partition"] : base.faults };
 }
 
 export function usesKeys({ workload }: TestOptions): boolean {
@@ -61,15 +65,6 @@ export function clientsPerNode({ concurrency, nodes }: TestOptions): number {
 }
 
 /** Returns the same run with different nodes, but with the same number of clients per node. */
-export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
+export function withNodes(run: RunSpec, nodes: readonly string[]): RunSpec {
   return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
-}
-
-/** The minimum time that a run takes on the real clock. */
-export function minDurationMs({
-  workload,
-  timeLimitSeconds,
-  recoverySeconds,
-}: TestOptions): number {
-  return (timeLimitSeconds + (hasFinalPhase(workload) ? recoverySeconds : 0)) * 1000;
 }

@@ -7,27 +7,15 @@
 import { isClient } from "../../node/message.ts";
 import { pairCalls, type Call } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
-import { type NetworkEventType, type Packet } from "../run/network.ts";
-import { type Outcome } from "../run/run-test.ts";
-import { failuresIn, isTimeout, type Failure, type FailureKind } from "../shrink/failure.ts";
+import { type Trial } from "../pool/pool.ts";
+import { type NetworkEvent } from "../run/recording.ts";
+import { failuresIn, isTimeout } from "../shrink/failure.ts";
+import { type Failure, type FailureKind, hasTimedOut } from "../workloads/failure.ts";
 import { hasFinalPhase } from "../shrink/plan.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
-import { hasTimedOut } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { type FuzzRun } from "./space.ts";
-
-/** A finished run. */
-export interface Observation {
-  /** The options that the run used. */
-  readonly command: TestOptions;
-  readonly outcome: Outcome;
-  readonly checked: CheckedRun;
-  readonly events: readonly (Packet & {
-    readonly type: NetworkEventType;
-    readonly timeMs: number;
-  })[];
-}
+import { type RunSpec } from "../spec.ts";
 
 /** The kinds of failure, ordered from the strongest evidence of a bug to the weakest. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "availability", "hang"];
@@ -36,18 +24,18 @@ const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "avail
  * Returns the failures that slowness does not explain. `base` is the test that the user specified,
  * before the fuzzer varied its options.
  */
-export function suspectsIn(observation: Observation, base: TestOptions): readonly Failure[] {
-  const { checked, outcome, command } = observation;
-  const failures = failuresIn(checked, outcome.violations);
+export function suspectsIn(trial: Trial, base: TestOptions): readonly Failure[] {
+  const { outcome, spec } = trial;
+  const failures = failuresIn(trial);
   if (failures.length === 0) return [];
-  const calls = pairCalls(outcome.history, command.nodes, command.concurrency);
+  const calls = pairCalls(outcome.history, spec.nodes, spec.concurrency);
   const isDueToSlowness = (failure: Failure): boolean => {
     if (failure.kind === "safety" || failure.kind === "missing") {
-      return getWorkload(command.workload).isDueToSlowness?.(failure, calls) ?? false;
+      return getWorkload(spec.workload).isDueToSlowness?.(failure, calls) ?? false;
     }
     if (!isTimeout(failure) || failure.type === "endless-loop") return false;
-    if (failure.kind === "availability" && timedOutDuringFault(checked, calls)) return false;
-    return mayBeElecting(command, base) || isOverloaded(observation, calls, base);
+    if (failure.kind === "availability" && timedOutDuringFault(trial, calls)) return false;
+    return mayBeElecting(spec, base) || isOverloaded(trial, calls, base);
   };
   return failures
     .filter((failure) => !isDueToSlowness(failure))
@@ -87,7 +75,7 @@ const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
  * can last for the whole time limit, and exponential backoff can then delay a retry for as long as
  * the fault lasted.
  */
-export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
+export function withLongRecovery(run: RunSpec, isVirtual: boolean): RunSpec {
   // Only the request steps of a scenario have a `node` field. Every other step is a fault.
   const hasFaults = run.faults.length > 0 || run.scenario.some((step) => !("node" in step));
   const recoverySeconds = Math.max(
@@ -134,7 +122,7 @@ const RECENT_REPLY_MS = 1000;
  * nodes were still exchanging RPCs when the last timeout occurred.
  */
 function isOverloaded(
-  { command, outcome, events }: Observation,
+  { spec, outcome, recording: { events } }: Trial,
   calls: readonly Call[],
   base: TestOptions,
 ): boolean {
@@ -142,16 +130,16 @@ function isOverloaded(
     return true;
   }
   const last = calls.findLast(hasTimedOut);
-  if (last === undefined || command.latencyMs <= base.latencyMs) return false;
+  if (last === undefined || spec.latencyMs <= base.latencyMs) return false;
   const endMs = outcome.originMs + getTimeMs(last.completion);
-  const startMs = endMs - RECENT_REPLY_MS - 6 * command.latencyMs;
+  const startMs = endMs - RECENT_REPLY_MS - 6 * spec.latencyMs;
   return events.some(({ type, dest, content, timeMs }) => {
     const isRpcReply = type === "recv" && !isClient(dest) && content["in_reply_to"] !== undefined;
     return isRpcReply && startMs <= timeMs && timeMs <= endMs;
   });
 }
 
-function hasLateReply(events: Observation["events"]): boolean {
+function hasLateReply(events: readonly NetworkEvent[]): boolean {
   const requestTimes = new Map<string, number>();
   return events.some(({ type, src, dest, content, timeMs }) => {
     if (type !== "send") return false;

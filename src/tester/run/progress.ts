@@ -7,13 +7,14 @@ import { extractFaults } from "./faults/fault-records.ts";
 import { isClientOperation, toTextLine, type Operation } from "../history/history.ts";
 import { pluralize } from "../history/text.ts";
 import { formatLine } from "./wire.ts";
-import { type Phase, type RunObserver } from "./run-test.ts";
+import { type Phase, type RunObserver } from "./observer.ts";
 
 export interface ProgressOptions {
   /** Show the virtual time of the latest event instead of wall-clock time. */
   readonly isVirtual: boolean;
   /** Log every operation. */
   readonly isVerbose: boolean;
+  readonly logsStderr: boolean;
   readonly logsNetSend: boolean;
   readonly logsNetRecv: boolean;
   /** Show the status line. */
@@ -39,10 +40,8 @@ const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   end: "end",
 };
 
-export interface Progress extends Required<Omit<RunObserver, "operation">> {
+export interface Progress extends Required<Pick<RunObserver, "phase" | "network" | "log">> {
   operation(operation: Operation): void;
-  /** Prints a line above the status line. */
-  log(line: string): void;
   close(): void;
 }
 
@@ -97,7 +96,9 @@ export function makeProgress(options: ProgressOptions, { note, redraw }: Screen)
       if (event === "send" ? !options.logsNetSend : !options.logsNetRecv) return;
       log(`${(timeMs / 1000).toFixed(3)} s\t${event}\t${formatLine(src, dest, body, id)}`);
     },
-    log,
+    log(node, line) {
+      if (options.logsStderr) log(`${node}\t${line}`);
+    },
     close() {
       clearInterval(timer);
       clear();

@@ -4,36 +4,28 @@
  * the clock and the cluster.
  */
 
-import { type FaultCounts, type NetCounts, Network, type NetworkObserver } from "./network.ts";
+import { Network } from "./network.ts";
 import { Clients } from "./clients.ts";
 import { sleepUntil, type Clock } from "./time.ts";
 import { type Delays } from "./jitter.ts";
 import { type Cluster, type NodeObserver } from "./nodes/cluster.ts";
 import { OutputValidator } from "./output-validator.ts";
-import { type Operation } from "../history/history.ts";
-import { Incidents, type Violation, type Warning } from "./incidents.ts";
+import { Incidents, type Violation } from "./incidents.ts";
 import { Load } from "./load.ts";
-import { ExceptionCollector, type LoggedException } from "./logged-exceptions.ts";
+import { ExceptionCollector } from "./logged-exceptions.ts";
 import { type FaultContext } from "./faults/kinds.ts";
 import { makeNemesis } from "./faults/nemesis.ts";
 import { ScenarioPlayer } from "./faults/scenario-player.ts";
 import { type RunOptions } from "./options.ts";
-import { describeLag, type Pace } from "./pace.ts";
-import { addServices, type ServiceUse } from "./services.ts";
+import { type Outcome } from "./outcome.ts";
+import { describeLag } from "./pace.ts";
+import { addServices } from "./services.ts";
 import { makeSetup } from "./setup.ts";
 import { makeStormDetector, STORM_MESSAGES } from "./storm.ts";
 import { printable } from "../history/text.ts";
 import { type RunnableWorkload } from "./runnable-workload.ts";
-import { type OperationObserver, Recorder } from "./recorder.ts";
-
-/** The phases of a test, in order. */
-export type Phase = "start" | "topology" | "load" | "heal" | "recover" | "read" | "end";
-
-/** Receives a run's events as they happen. */
-export interface RunObserver extends OperationObserver {
-  phase?(phase: Phase, timeMs: number): void;
-  readonly network?: NetworkObserver;
-}
+import { type Phase, type RunObserver } from "./observer.ts";
+import { Recorder } from "./recorder.ts";
 
 export interface Environment {
   readonly clock: Clock;
@@ -49,34 +41,6 @@ export interface Environment {
   readonly stormMessages?: number | undefined;
   /** Aborts the test. */
   readonly signal?: AbortSignal | undefined;
-}
-
-export interface Outcome extends ServiceUse {
-  /**
-   * How the test ended. "unanswered" means that the test was stopped because no node sent a
-   * well-formed reply to one of the workload's request types.
-   */
-  readonly end: "complete" | "violation" | "unanswered" | "aborted";
-  readonly history: readonly Operation[];
-  /**
-   * The time on the test's clock at which the history starts. Timestamps in `history` are relative
-   * to this time. All other times in the outcome are times on the test's clock.
-   */
-  readonly originMs: number;
-  readonly net: NetCounts;
-  readonly faultCounts: FaultCounts;
-  /**
-   * The achieved rate of operations. Undefined if the target rate was 0 or the load never started.
-   */
-  readonly pace: Pace | undefined;
-  readonly violations: readonly Violation[];
-  /** The nodes that exited or were muted. Undefined if there are none. */
-  readonly failedNodes?: readonly string[] | undefined;
-  readonly warnings: readonly Readonly<Warning>[];
-  /** Exceptions that nodes logged without exiting. The most likely root cause comes first. */
-  readonly exceptions: readonly LoggedException[];
-  /** The duration of the whole test, in real or virtual time. */
-  readonly durationMs: number;
 }
 
 /**

@@ -29,7 +29,7 @@ export interface ScheduledCall {
 }
 
 /** The longest delay that `setTimeout` supports. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+export const MAX_TIMEOUT_MS: number = 2 ** 31 - 1;
 
 /** Real time. All timers share one `setTimeout`, which is armed for the earliest deadline. */
 export class RealClock implements Clock {

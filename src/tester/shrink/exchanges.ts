@@ -4,12 +4,8 @@
  */
 
 import { isClient } from "../../node/message.ts";
-import { type NetworkEventType, type Packet, type PacketContent } from "../run/network.ts";
-
-export interface NetworkEvent extends Packet {
-  readonly type: NetworkEventType;
-  readonly timeMs: number;
-}
+import { type PacketContent } from "../run/network.ts";
+import { type NetworkEvent } from "../run/recording.ts";
 
 /** A request, together with its delivery and its reply. Any message but a reply is a request. */
 export interface Exchange {

@@ -5,24 +5,19 @@
  */
 
 import { toSentence } from "../history/text.ts";
-import { type Outcome } from "../run/run-test.ts";
+import { type Trial } from "../pool/pool.ts";
 import { isSetPlan } from "./edits.ts";
-import { findExchanges, type NetworkEvent } from "./exchanges.ts";
-import { type Failure } from "./failure.ts";
+import { findExchanges } from "./exchanges.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { hasFinalPhase } from "./plan.ts";
 import { PROBE_OFFSET, type FailedAttempt, type Minimal } from "./search.ts";
 import { serviceCause } from "./service-cause.ts";
 import { setCause } from "./set-cause.ts";
 import { formatTimeline } from "./timeline.ts";
 
-interface RecordedRun {
-  readonly outcome: Pick<Outcome, "history" | "originMs">;
-  readonly events: readonly NetworkEvent[];
-}
-
-export interface Explanation<Run> {
+export interface Explanation {
   /** The run that is explained. */
-  readonly shown: FailedAttempt<Run>;
+  readonly shown: FailedAttempt<Trial>;
   /** A short noun phrase that names the failure, such as "lost update". */
   readonly title: string;
   /** The cause of the failure. Empty unless the messages prove what the cause was. */
@@ -37,10 +32,10 @@ export interface Explanation<Run> {
  */
 const MAX_ENDING_LENGTH = 64;
 
-export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explanation<Run> {
+export function explain(minimal: Minimal<Trial>): Explanation {
   const shown = pickShown(minimal);
   const { plan, failure, run } = shown;
-  const exchanges = findExchanges(run.events);
+  const exchanges = findExchanges(run.recording.events);
   const proven = serviceCause(plan, exchanges, failure);
   const cause = proven?.text ?? (isSetPlan(plan) ? explainSet(minimal, shown) : "");
   const fitsInTimeline =
@@ -62,7 +57,7 @@ export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explana
  * every value. A phantom is often a corrupted copy of a real value, and the resemblance is easier
  * to see when the real values are too large to be confused with message IDs or counters.
  */
-function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
+function pickShown({ shown, probes }: Minimal<Trial>): FailedAttempt<Trial> {
   if (shown.failure.type !== "phantom") return shown;
   for (const probe of probes) {
     const failure = probe.failures.find(({ type }) => type === "phantom");
@@ -77,16 +72,16 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
  * the messages. The value is then traced in a probe that failed in the same way. A probe is a rerun
  * with large values.
  */
-function explainSet<Run extends RecordedRun>(
-  { probes, failedCount, rerunCount, isDeterministic }: Minimal<Run>,
-  { plan, failure, run }: FailedAttempt<Run>,
+function explainSet(
+  { probes, failedCount, rerunCount, isDeterministic }: Minimal<Trial>,
+  { plan, failure, run }: FailedAttempt<Trial>,
 ): string {
   const isTraceable =
     probes.some((probe) => probe.run === run) || typeof failure.value !== "number";
-  if (isTraceable) return setCause(run.events, failure);
+  if (isTraceable) return setCause(run.recording.events, failure);
   for (const probe of probes) {
     const twin = probe.failures.find((other) => matchesProbeFailure(failure, other));
-    if (twin !== undefined) return setCause(probe.run.events, twin, withoutProbeOffset);
+    if (twin !== undefined) return setCause(probe.run.recording.events, twin, withoutProbeOffset);
   }
   // No probe failed in the same way. If every rerun with the original values failed and no probe
   // failed at all, the failure depends on the values. That conclusion is unsafe if the failure

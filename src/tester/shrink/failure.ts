@@ -7,34 +7,26 @@
 
 import { formatNode, pairCalls, type Call } from "../history/calls.ts";
 import { formatValue } from "../history/text.ts";
-import { type Violation } from "../run/incidents.ts";
 import { findStackTraces } from "../run/nodes/stack-traces.ts";
+import { type Outcome } from "../run/outcome.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
-import {
-  hasTimedOut,
-  invocationTimes,
-  type Failure,
-  type FailureKind,
-} from "../workloads/failure.ts";
+import { hasTimedOut, invocationTimes, type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { roleOf } from "./requests.ts";
-
-export type { Failure, FailureKind };
 
 /**
  * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
  * and neither is an invalid verdict that is due only to the run being short.
  *
- * `violations` lists the run's protocol violations. If a violation stopped the run but the caller
- * omits `violations`, the resulting failure has no `type`.
+ * A stored run has no `outcome`. If a violation stopped such a run, the failure has no `type`.
  */
 export function failuresIn(
-  { run, history, verdict }: Omit<CheckedRun, "summary">,
-  violations: readonly Pick<Violation, "kind" | "node" | "message">[] = [],
+  checked: Omit<CheckedRun, "summary"> & { readonly outcome?: Pick<Outcome, "violations"> },
 ): readonly Failure[] {
+  const { run, history, verdict, outcome } = checked;
   const { end, reason = "", judgedWith } = run;
-  const fromViolations = violations.map(({ kind, node, message }) =>
+  const fromViolations = (outcome?.violations ?? []).map(({ kind, node, message }) =>
     violationFailure(kind, node, message),
   );
   if (end === "violation" || end === "unanswered") {

@@ -1,19 +1,15 @@
-/** Plans, and their conversion to test options. */
+/** Plans, and their conversion to specs. */
 
-import { type FaultAction, formatScenario, type Scenario } from "../run/faults/scenario.ts";
+import { type FaultAction, type Scenario } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { Random } from "../run/random.ts";
+import { completeSpec, DEFAULT_SPEC, type RunSpec } from "../spec.ts";
 import { getWorkload } from "../workloads/index.ts";
-import {
-  completeOptions,
-  DEFAULT_OPTIONS,
-  nodeNames,
-  type TestOptions,
-} from "../workloads/test-options.ts";
+import { DEFAULT_OPTIONS, type TestOptions } from "../workloads/test-options.ts";
 
 /**
- * A run as plain data: options, timed client operations and timed faults. It has no random load and
- * no nemesis. The operations and faults are its steps, which can be edited one at a time.
+ * A scripted run, in the form that the shrinker edits: options, timed client operations and timed
+ * faults. It has no random load and no nemesis. The operations and faults are its steps.
  */
 export interface Plan {
   readonly options: PlanOptions;
@@ -56,14 +52,30 @@ export interface PlannedOperation {
 
 export type PlannedFault = { readonly atMs: number } & FaultAction;
 
-/** The test options that a plan determines. The caller supplies the rest, such as the topology. */
-export type PlanTestOptions = Omit<PlanOptions, "concurrency"> &
-  Pick<TestOptions, "concurrency" | "rate" | "faults" | "scenario">;
-
-export function toTestOptions(plan: Plan): PlanTestOptions {
-  const { workload, nodes } = plan.options;
-  const { concurrency = completeOptions({ workload, nodes }).concurrency } = plan.options;
-  return { ...plan.options, concurrency, rate: 0, faults: [], scenario: toScenario(plan) };
+/**
+ * Returns the spec that runs `plan`. The node and the rules for judging it come from `base`, except
+ * for a challenge's limits, which apply only under the challenge's own load.
+ */
+export function toSpec(plan: Plan, base: RunSpec = DEFAULT_SPEC): RunSpec {
+  const { node, clock, topology, initTimeoutSeconds, hasJitter } = base;
+  const { availability, consistencyModels, isDurable, isFaithful } = base;
+  const { concurrency, recoverySeconds, ...options } = plan.options;
+  return completeSpec({
+    node,
+    clock,
+    topology,
+    initTimeoutSeconds,
+    hasJitter,
+    availability,
+    consistencyModels,
+    isDurable,
+    isFaithful,
+    ...options,
+    ...(concurrency !== undefined && { concurrency }),
+    ...(hasFinalPhase(options.workload) && { recoverySeconds }),
+    rate: 0,
+    scenario: toScenario(plan),
+  });
 }
 
 /**
@@ -83,27 +95,6 @@ export function toScenario({ options, operations, faults }: Plan): Scenario {
   return sortByTime([...faults, ...requests]);
 }
 
-/** Like `toTestOptions`, but returns arguments for `eddy test`. Some defaults are omitted. */
-export function toTestArgs(plan: Plan): readonly string[] {
-  const { workload, nodes, concurrency, latencyMs, latencyDistribution, seed } = plan.options;
-  const { timeLimitSeconds, recoverySeconds } = plan.options;
-  const hasDefaultNames = nodes.join() === nodeNames(nodes.length).join();
-  const scenario = toScenario(plan);
-  const args: readonly (readonly [name: string, value: string | number | undefined])[] = [
-    ["-w", workload === DEFAULT_OPTIONS.workload ? undefined : workload],
-    hasDefaultNames ? ["--node-count", nodes.length] : ["--nodes", nodes.join()],
-    ["--concurrency", concurrency],
-    ["--latency", latencyMs > 0 ? latencyMs : undefined],
-    ["--latency-dist", latencyDistribution === "constant" ? undefined : latencyDistribution],
-    ["--rate", 0],
-    ["--time-limit", timeLimitSeconds],
-    ["--recovery", hasFinalPhase(workload) ? recoverySeconds : undefined],
-    ["--seed", seed],
-    ["--scenario", scenario.length > 0 ? formatScenario(scenario) : undefined],
-  ];
-  return args.flatMap(([name, value]) => (value === undefined ? [] : [name, `${value}`]));
-}
-
 /** True if the workload ends with a recovery period and final reads or polls. */
 export function hasFinalPhase(workload: PlanOptions["workload"]): boolean {
   const generator = getWorkload(workload).makeGenerator(
@@ -111,6 +102,15 @@ export function hasFinalPhase(workload: PlanOptions["workload"]): boolean {
     DEFAULT_OPTIONS,
   );
   return generator.final !== undefined;
+}
+
+/** The minimum time that a run takes on the real clock. */
+export function minDurationMs({
+  workload,
+  timeLimitSeconds,
+  recoverySeconds,
+}: TestOptions): number {
+  return (timeLimitSeconds + (hasFinalPhase(workload) ? recoverySeconds : 0)) * 1000;
 }
 
 export function withOptions(plan: Plan, options: Partial<PlanOptions>): Plan {

@@ -19,7 +19,7 @@ import {
   SETTLE_MS,
   withSteps,
 } from "./edits.ts";
-import { type Failure } from "./failure.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { lastStepMs, toScenario, withOptions, type Plan } from "./plan.ts";
 import { requestKeys, roleOf } from "./requests.ts";
 

@@ -7,9 +7,10 @@
  * fails. Candidate plans run concurrently, through the `attempt` function that the caller supplies.
  */
 
+import { toArgs } from "../args.ts";
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
-import { type Failure } from "./failure.ts";
-import { hasFinalPhase, toTestArgs, withOptions, type Plan } from "./plan.ts";
+import { type Failure } from "../workloads/failure.ts";
+import { hasFinalPhase, toSpec, withOptions, type Plan } from "./plan.ts";
 import { REDUCTIONS } from "./reductions.ts";
 import { excerpts, guesses } from "./starting-points.ts";
 
@@ -401,5 +402,5 @@ export function seedsFrom(first: number, count: number): number[] {
 }
 
 function planKey(plan: Plan): string {
-  return toTestArgs(normalizeClients(plan)).join(" ");
+  return toArgs(toSpec(normalizeClients(plan))).join(" ");
 }

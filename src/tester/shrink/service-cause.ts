@@ -9,7 +9,7 @@ import { isService } from "../../node/services.ts";
 import { excerpt, formatTimes } from "../history/text.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type Exchange } from "./exchanges.ts";
-import { type Failure } from "./failure.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { type Plan } from "./plan.ts";
 
 export interface Cause {

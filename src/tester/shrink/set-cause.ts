@@ -10,8 +10,8 @@ import { type Json } from "../history/edn.ts";
 import { excerpt, formatList } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
 import { ADD_OPERATIONS } from "../workloads/index.ts";
-import { type NetworkEvent } from "./exchanges.ts";
-import { type Failure } from "./failure.ts";
+import { type NetworkEvent } from "../run/recording.ts";
+import { type Failure } from "../workloads/failure.ts";
 
 type Events = readonly NetworkEvent[];
 

@@ -21,7 +21,7 @@ import {
   SETTLE_MS,
   withNodes,
 } from "./edits.ts";
-import { type Failure } from "./failure.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { requestKeys, roleOf } from "./requests.ts";
 

@@ -17,7 +17,7 @@ import { type PacketContent } from "../run/network.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { describeKeyRequest, describeRequest, show, withResult } from "../workloads/requests.ts";
 import { type Exchange } from "./exchanges.ts";
-import { sortByTime, toTestOptions, type Plan, type PlannedOperation } from "./plan.ts";
+import { sortByTime, toSpec, type Plan, type PlannedOperation } from "./plan.ts";
 import { roleOf, toRequest } from "./requests.ts";
 
 export interface ObservedRun {
@@ -50,7 +50,7 @@ const MAX_INLINE_TEXT_LENGTH = 24;
  */
 export function formatTimeline(run: ObservedRun, ending?: string): string {
   const { plan, history } = run;
-  const { nodes, concurrency } = toTestOptions(plan);
+  const { nodes, concurrency } = toSpec(plan);
   const calls = pairCalls(history, nodes, concurrency).toSorted(
     (a, b) => a.invocation.index - b.invocation.index,
   );

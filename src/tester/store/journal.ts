@@ -18,8 +18,10 @@
  */
 
 import { isClient } from "../../node/message.ts";
-import { type Incidents } from "../run/incidents.ts";
-import { type NetworkEventType, type Packet } from "../run/network.ts";
+import { type Packet } from "../run/network.ts";
+import { type RunObserver } from "../run/observer.ts";
+import { type RecordingLimits } from "../run/recording.ts";
+import { type Outcome } from "../run/outcome.ts";
 
 /**
  * The maximum number of events in a journal. That many events make a file of about 100 MB. Diagrams
@@ -47,16 +49,18 @@ const LONG_BODY_BUDGET = 32_000_000;
  */
 const LOG_BUDGET = 16_000_000;
 
-export interface EventJournal {
-  /**
-   * Records a network event. Events beyond the journal's limit are not written, but `close` writes
-   * their number in a "truncated" event.
-   */
-  recordEvent(event: NetworkEventType, packet: Packet, timeMs: number): void;
-  /** Records protocol violations in logs.jsonl. */
-  recordViolations(violations: Incidents["violations"]): void;
-  /** Records a line that a node wrote to stderr. */
-  log(node: string, text: string, timeMs: number): void;
+/** A recording with these limits holds enough to fill a journal. */
+export const JOURNAL_LIMITS: RecordingLimits = {
+  events: MAX_EVENTS,
+  logCharacters: LOG_BUDGET + 1_000_000,
+};
+
+/**
+ * Writes a run's network events, log lines and protocol violations. Events beyond the journal's
+ * limit are not written, but `close` writes their number in a "truncated" event.
+ */
+export interface EventJournal extends Required<Pick<RunObserver, "network" | "log" | "omitted">> {
+  end(outcome: Pick<Outcome, "violations">): void;
   close(): void;
 }
 
@@ -77,6 +81,7 @@ export function makeJournal(
 ): EventJournal {
   const keepsBody = makeBodyFilter(longBodyBudget);
   let eventCount = 0;
+  let omittedCount = 0;
   let logLength = 0;
 
   function writeLog(event: "log" | "wrong", node: string, text: string, timeMs: number): void {
@@ -84,7 +89,7 @@ export function makeJournal(
   }
 
   return {
-    recordEvent(event, packet, timeMs) {
+    network(event, packet, timeMs) {
       if (++eventCount > maxEvents) return;
       const { id, src, dest, body, content } = packet;
       // A body that one server sends to another need not have a type.
@@ -93,7 +98,10 @@ export function makeJournal(
       const hasBody = event === "send" && keepsBody(packet);
       events.add(hasBody ? `${line.slice(0, -1)},"body":${body}}` : line);
     },
-    recordViolations(violations) {
+    omitted(count) {
+      omittedCount += count;
+    },
+    end({ violations }) {
       for (const { node = "", timeMs, message } of violations) {
         // A violation's message is a description, often followed by the offending line (indented)
         // and an excerpt of the node's log. Keep the description and the offending line.
@@ -109,7 +117,7 @@ export function makeJournal(
       else logs.add(JSON.stringify({ time: toJournalTime(timeMs), event: "logs-truncated" }));
     },
     close() {
-      const missing = eventCount - maxEvents;
+      const missing = Math.max(0, eventCount - maxEvents) + omittedCount;
       if (missing > 0) events.add(`{"event":"truncated","missing":${missing}}`);
       events.flush();
       logs.flush();

@@ -7,6 +7,8 @@ import { lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
 import { toEdnLine, toTextLine, type Operation } from "../history/history.ts";
+import { combineObservers, type RunObserver } from "../run/observer.ts";
+import { type OperationObserver } from "../run/recorder.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { makeCompactWriter } from "../history/reads.ts";
 import { getWorkload } from "../workloads/index.ts";
@@ -26,26 +28,34 @@ export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 /** The output directory of one run. */
 export class Store {
   readonly path: string;
-  readonly history: HistoryFiles;
-  readonly journal: EventJournal;
+  /** Writes the history and the journal. Call `close` when the run has ended. */
+  readonly observer: RunObserver;
   /** Non-fatal problems with setting up the directory, to be shown to the user. */
   readonly warnings: readonly string[];
+  readonly #history: HistoryFiles;
+  readonly #journal: EventJournal;
 
   /** Creates `root` if needed, then the run's directory and the `latest` symlinks to the run. */
-  constructor(root: string, workload: string, startedAt: Date, format: HistoryFormat = "full") {
+  constructor(root: string, workload: string, startedAt: Date, format: HistoryFormat) {
     const workloadDirectory = join(root, workload);
     mkdirSync(workloadDirectory, { recursive: true });
     const name = createRunDirectory(workloadDirectory, startedAt);
     this.path = join(workloadDirectory, name);
-    this.history = openHistory(this.path, format);
-    this.journal = makeJournal(
+    this.#history = openHistory(this.path, format);
+    this.#journal = makeJournal(
       new TextFile(join(this.path, "journal.jsonl")),
       new TextFile(join(this.path, "logs.jsonl")),
     );
+    this.observer = combineObservers(this.#history, this.#journal);
     this.warnings = [
       ...replaceLink(name, join(workloadDirectory, "latest")),
       ...replaceLink(join(workload, name), join(root, "latest")),
     ];
+  }
+
+  close(): void {
+    this.#history.close();
+    this.#journal.close();
   }
 
   writeResults({ edn, json }: Results): void {
@@ -100,22 +110,17 @@ function replaceLink(target: string, path: string): string[] {
 }
 
 /** Streams operations to history.edn and history.txt. */
-interface HistoryFiles {
-  /**
-   * Writes one operation. `operation` has the full value. `inMemory` is the harness's own copy of
-   * the operation, in which a read of a set is reduced to a delta from an earlier read.
-   */
-  append(operation: Operation, inMemory: Operation): void;
+interface HistoryFiles extends Required<OperationObserver> {
   close(): void;
 }
 
 export function openHistory(directory: string, format: HistoryFormat): HistoryFiles {
-  if (format === "none") return { append() {}, close() {} };
+  if (format === "none") return { operation() {}, close() {} };
   const edn = new TextFile(join(directory, "history.edn"));
   const text = new TextFile(join(directory, "history.txt"));
   const encodeDelta = makeCompactWriter();
   return {
-    append(operation, { read }) {
+    operation(operation, { read }) {
       const stored =
         format === "compact" && read !== undefined
           ? { ...operation, value: encodeDelta(read, operation.index) }

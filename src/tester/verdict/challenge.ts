@@ -6,17 +6,24 @@
 import { quantile } from "../checkers/sets/set-full.ts";
 import { mergeValidity, validityToEdn, type Validity } from "../checkers/validity.ts";
 import { ednMap, Float, type EdnMap } from "../history/edn.ts";
+import { nodeNames, type TestOptions } from "../workloads/test-options.ts";
+import { type AvailabilityGoal } from "./stats.ts";
 
 export interface Challenge {
   readonly name: string;
   readonly title: string;
-  /** The `eddy test` arguments that run the challenge. */
-  readonly args: readonly string[];
+  readonly preset: Preset;
   /**
    * Exclusive upper bounds on the run's metrics. If undefined, a run only has to pass the
    * correctness checks.
    */
   readonly limits: Limits | undefined;
+}
+
+/** The settings in which a challenge differs from the defaults. */
+interface Preset extends Partial<Omit<TestOptions, "concurrency">> {
+  readonly clientsPerNode?: number;
+  readonly availability?: AvailabilityGoal;
 }
 
 export interface Limits {
@@ -43,22 +50,22 @@ export interface LimitVerdict {
  */
 const MAX_LATE_FRACTION = 0.05;
 
-const SMALL_CLUSTER = "--node-count 5 --time-limit 20 --rate 10";
-const LARGE_CLUSTER = "--node-count 25 --time-limit 20 --rate 100 --latency 100";
-const KAFKA = "-w kafka --concurrency 2n --time-limit 20 --rate 1000";
-const REGISTERS = "-w txn-rw-register --concurrency 2n --time-limit 20 --rate 1000";
-const AVAILABLE_IN_PARTITIONS = "--availability total --nemesis partition";
+const PARTITIONS: Preset = { faults: ["partition"] };
+const AVAILABLE: Preset = { availability: "total" };
+const LARGE_CLUSTER: Preset = { ...load(25, 20, 100), latencyMs: 100 };
+const KAFKA: Preset = { workload: "kafka", clientsPerNode: 2 };
 
 export const CHALLENGES: readonly Challenge[] = [
-  challenge("1", "echo", "-w echo --node-count 1 --time-limit 10"),
-  challenge(
-    "2",
-    "unique ids",
-    `-w unique-ids --node-count 3 --time-limit 30 --rate 1000 ${AVAILABLE_IN_PARTITIONS}`,
-  ),
-  challenge("3a", "single-node broadcast", "--node-count 1 --time-limit 20 --rate 10"),
-  challenge("3b", "multi-node broadcast", SMALL_CLUSTER),
-  challenge("3c", "fault-tolerant broadcast", `${SMALL_CLUSTER} --nemesis partition`),
+  challenge("1", "echo", { workload: "echo", nodes: nodeNames(1), timeLimitSeconds: 10 }),
+  challenge("2", "unique ids", {
+    workload: "unique-ids",
+    ...load(3, 30, 1000),
+    ...AVAILABLE,
+    ...PARTITIONS,
+  }),
+  challenge("3a", "single-node broadcast", load(1, 20, 10)),
+  challenge("3b", "multi-node broadcast", load(5, 20, 10)),
+  challenge("3c", "fault-tolerant broadcast", { ...load(5, 20, 10), ...PARTITIONS }),
   challenge("3d", "efficient broadcast I", LARGE_CLUSTER, {
     serverMessagesPerOperation: 30,
     medianLatencyMs: 400,
@@ -69,37 +76,49 @@ export const CHALLENGES: readonly Challenge[] = [
     medianLatencyMs: 1000,
     maxLatencyMs: 2000,
   }),
-  challenge(
-    "4",
-    "grow-only counter",
-    "-w g-counter --node-count 3 --time-limit 20 --rate 100 --nemesis partition",
-  ),
-  challenge("5a", "single-node log", `${KAFKA} --node-count 1`),
-  challenge("5b", "multi-node log", `${KAFKA} --node-count 2`),
-  challenge("5c", "efficient log", `${KAFKA} --node-count 2`),
-  challenge(
-    "6a",
-    "single-node transactions",
-    `${REGISTERS} --node-count 1 --consistency-models read-uncommitted --availability total`,
-  ),
-  challenge(
-    "6b",
-    "read-uncommitted transactions",
-    `${REGISTERS} --node-count 2 --consistency-models read-uncommitted ${AVAILABLE_IN_PARTITIONS}`,
-  ),
-  challenge(
-    "6c",
-    "read-committed transactions",
-    `${REGISTERS} --node-count 2 --consistency-models read-committed ${AVAILABLE_IN_PARTITIONS}`,
-  ),
+  challenge("4", "grow-only counter", {
+    workload: "g-counter",
+    ...load(3, 20, 100),
+    ...PARTITIONS,
+  }),
+  challenge("5a", "single-node log", { ...KAFKA, ...load(1, 20, 1000) }),
+  challenge("5b", "multi-node log", { ...KAFKA, ...load(2, 20, 1000) }),
+  challenge("5c", "efficient log", { ...KAFKA, ...load(2, 20, 1000) }),
+  challenge("6a", "single-node transactions", transactions(1, "read-uncommitted")),
+  challenge("6b", "read-uncommitted transactions", {
+    ...transactions(2, "read-uncommitted"),
+    ...PARTITIONS,
+  }),
+  challenge("6c", "read-committed transactions", {
+    ...transactions(2, "read-committed"),
+    ...PARTITIONS,
+  }),
 ];
 
-function challenge(name: string, title: string, options: string, limits?: Limits): Challenge {
-  return { name, title, args: options.split(" "), limits };
+function challenge(name: string, title: string, preset: Preset, limits?: Limits): Challenge {
+  return { name, title, preset, limits };
+}
+
+function load(nodeCount: number, timeLimitSeconds: number, rate: number): Preset {
+  return { nodes: nodeNames(nodeCount), timeLimitSeconds, rate };
+}
+
+function transactions(nodeCount: number, model: string): Preset {
+  return {
+    workload: "txn-rw-register",
+    clientsPerNode: 2,
+    consistencyModels: [model],
+    ...load(nodeCount, 20, 1000),
+    ...AVAILABLE,
+  };
+}
+
+export function findChallenge(name: string | undefined): Challenge | undefined {
+  return CHALLENGES.find((known) => known.name === name);
 }
 
 export function findLimits(name: string | undefined): Limits | undefined {
-  return CHALLENGES.find((known) => known.name === name)?.limits;
+  return findChallenge(name)?.limits;
 }
 
 export interface ChallengeVerdict {

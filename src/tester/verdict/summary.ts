@@ -19,7 +19,7 @@ import {
 } from "../history/text.ts";
 import { describeOverwrite } from "../history/overwrites.ts";
 import { describeException } from "../run/logged-exceptions.ts";
-import { type Outcome } from "../run/run-test.ts";
+import { type Outcome } from "../run/outcome.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { describeSilentNodes, describeUnresponsiveNodes } from "./final-reads.ts";
 import { formatError, operationsWithoutSuccess } from "./stats.ts";

@@ -3,7 +3,8 @@
  * that is missing from a run.
  */
 
-import { fromJson, formatList, formatRanges } from "../../tester/tester.ts";
+import { fromJson } from "../../tester/history/edn/json.ts";
+import { formatList, formatRanges } from "../../tester/history/text.ts";
 import { mergeCuts, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
 import { formatLabel } from "./labels.ts";
 import { itemAt } from "./arrays.ts";

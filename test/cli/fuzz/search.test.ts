@@ -5,20 +5,19 @@
  */
 
 import { expect, test } from "bun:test";
-import { makeNode, NODE_DEFAULTS } from "../../../src/broadcast/make-node.ts";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
-import { neededConditions } from "../../../src/cli/fuzz/conclude.ts";
+import { neededConditions } from "../../../src/tester/fuzz/conclude.ts";
+import { type Backend } from "../../../src/tester/clusters/backend.ts";
+import { fuzz } from "../../../src/tester/fuzz/fuzz.ts";
 import { fuzzExitCode } from "../../../src/cli/fuzz/output.ts";
-import { Search } from "../../../src/cli/fuzz/search.ts";
-import { type Pool, type TrialOptions } from "../../../src/cli/search/pool.ts";
-import { toTrial, withClock } from "../../../src/cli/search/trial.ts";
-import { type TestCommand } from "../../../src/cli/test/settings.ts";
+import { Search } from "../../../src/tester/fuzz/search.ts";
+import { type Pool, type TrialOptions } from "../../../src/tester/pool/pool.ts";
+import { builtInNode } from "../../../src/tester/spec.ts";
+import { builtInBackend } from "../../../src/tester/clusters/in-process/backend.ts";
 import { type ViolationKind } from "../../../src/tester/run/incidents.ts";
-import { runTrial } from "../shrink/in-process.ts";
+import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 
 const BASE_ARGS = "-w echo --node-count 3 --time-limit 1 --seed 2";
-
-const NEVER = new AbortController().signal;
 
 /**
  * Returns the violation that a run should end with, or undefined if the run should pass.
@@ -31,58 +30,41 @@ type Script = (
 
 function fakePool(script: Script): Pool {
   let callCount = 0;
-  let previous: Promise<unknown> = Promise.resolve();
+  const chooseNode = async (options: TrialOptions) =>
+    nodeWithViolation(await script(++callCount, options));
+  return inProcessPool(chooseNode, { hasRealTime: true });
+}
 
-  /** Queues a simulation, because simulations in one process must not overlap. */
-  function simulate(command: TestCommand) {
-    const trial = previous.then(() => runTrial(command, (host) => makeNode(host, NODE_DEFAULTS)));
-    previous = trial;
-    return trial;
-  }
-
+function nodeWithViolation(kind: ViolationKind | undefined): Backend {
+  const backend = builtInBackend(builtInNode(), false);
+  if (kind === undefined) return backend;
+  const violations = [{ kind, node: "n0", timeMs: 0, message: kind }];
   return {
-    clock: "virtual",
-    concurrency: 1,
-    hasRealTime: true,
-    async run(command, signal, options = {}) {
-      if (options.onStart !== undefined) queueMicrotask(options.onStart);
-      const kind = await script(++callCount, options);
-      const { outcome: passed, ...recording } = await simulate(command);
-      if (signal.aborted) return undefined;
-      const violations = kind === undefined ? [] : [{ kind, node: "n0", timeMs: 0, message: kind }];
-      const outcome = { ...passed, violations, end: kind === undefined ? passed.end : "violation" };
-      const clock = options.isRealTime ? "real" : "virtual";
-      return toTrial(withClock(command, clock), { ...recording, outcome });
-    },
-    close: () => Promise.resolve(),
+    run: async (...args) => ({ ...(await backend.run(...args)), violations, end: "violation" }),
   };
 }
 
-async function fuzz(args: string, script: Script) {
+async function runFuzzer(args: string, script: Script) {
   const command = parseFuzzArgs(`${BASE_ARGS} ${args}`.split(" "))!;
-  const pool = fakePool(script);
-  const search = new Search(command, pool);
-  await search.run(NEVER);
-  return { command, pool, search };
+  return { command, ...(await fuzz(command, fakePool(script), NEVER_ABORTED)) };
 }
 
 test.each([
   ["bad-line", "makes the result unknown", 2],
   ["no-answer", "is dismissed", 0],
 ] as const)("a %s violation that does not recur %s", async (kind, _, exitCode) => {
-  const result = await fuzz("--test-count 2", (callNumber) =>
+  const result = await runFuzzer("--test-count 2", (callNumber) =>
     callNumber === 1 ? kind : undefined,
   );
-  const unused = { searchMs: 0, conclusion: undefined, path: undefined, signalExitCode: undefined };
-  expect(result.search.finding).toBeUndefined();
-  expect(fuzzExitCode({ ...result, ...unused })).toBe(exitCode);
+  expect(result.conclusion).toBeUndefined();
+  expect(fuzzExitCode({ ...result, path: undefined, signalExitCode: undefined })).toBe(exitCode);
 });
 
 test("timeouts are rerun one at a time, so that the reruns cannot overload each other", async () => {
   let rerunCount = 0;
   let activeCount = 0;
   let maxActiveCount = 0;
-  await fuzz("--test-count 4", async (_, { onStart }) => {
+  await runFuzzer("--test-count 4", async (_, { onStart }) => {
     const isRerun = onStart === undefined;
     if (!isRerun) return "no-answer";
     rerunCount++;
@@ -110,7 +92,7 @@ test("a failure that is still waiting for its rerun when the time budget ends is
       ...pool,
       // The search aborts its runs when the budget ends. Ignoring that signal lets runs 1 and 2
       // finish, however slow this machine is.
-      run: (test, _signal, options) => pool.run(test, NEVER, options),
+      run: (test, _signal, options) => pool.run(test, NEVER_ABORTED, options),
     },
     {
       onTrial(runNumber) {
@@ -118,17 +100,18 @@ test("a failure that is still waiting for its rerun when the time budget ends is
       },
     },
   );
-  await search.run(NEVER);
+  await search.run(NEVER_ABORTED);
   expect(search.finding).toMatchObject({ runNumber: 2, status: "confirmed" });
 });
 
 test("latency is not blamed for a crash that needs real time but occurs at any latency", async () => {
   // The fuzzer uses real time for some of its runs. The first of those is run 5.
-  const { command, pool, search } = await fuzz("--test-count 5", (_, { isRealTime }) =>
-    isRealTime ? "early-exit" : undefined,
-  );
+  const options = parseFuzzArgs(`${BASE_ARGS} --test-count 5`.split(" "))!;
+  const pool = fakePool((_, { isRealTime }) => (isRealTime ? "early-exit" : undefined));
+  const search = new Search(options, pool);
+  await search.run(NEVER_ABORTED);
   const finding = search.finding!;
   expect(finding).toMatchObject({ runNumber: 5, status: "confirmed" });
-  expect(finding.run.latencyMs).toBeGreaterThan(0);
-  expect(await neededConditions(finding, { command, pool, signal: NEVER })).toEqual([]);
+  expect(finding.spec.latencyMs).toBeGreaterThan(0);
+  expect(await neededConditions(finding, { options, pool, signal: NEVER_ABORTED })).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
-import { LagMonitor } from "../../../src/cli/search/speed.ts";
+import { LagMonitor } from "../../../src/tester/pool/speed.ts";
 
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());

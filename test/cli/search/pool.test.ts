@@ -1,13 +1,12 @@
 import { expect, test } from "bun:test";
-import { openPool } from "../../../src/cli/search/pool.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { openPool } from "../../../src/tester/pool/pool.ts";
 import { executable } from "../../support/executable.ts";
-
-const NEVER_ABORTED = new AbortController().signal;
+import { NEVER_ABORTED } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
 
 function echoTest(seconds: number) {
   const args = ["--challenge", "1", "--rate", "0", "--time-limit", `${seconds}`];
-  return parseTestArgs([...args, "--bin", executable()])!;
+  return parseSpec([...args, "--bin", executable()]);
 }
 
 test("an exclusive run stops the other runs, and they restart when it ends", async () => {
@@ -22,7 +21,7 @@ test("an exclusive run stops the other runs, and they restart when it ends", asy
   const options = { isExclusive: true, onStart: () => events.push("exclusive") };
   const exclusive = await pool.run(echoTest(0), NEVER_ABORTED, options);
   await restarted.promise;
-  await pool.close();
+  await pool[Symbol.asyncDispose]();
   expect(exclusive?.outcome.end).toBe("complete");
   expect(events).toEqual(["long", "exclusive", "long"]);
   expect(await long).toBeUndefined();
@@ -36,6 +35,6 @@ test("a queued run never starts if it is aborted while it waits", async () => {
   const runs = [1, 2].map(() => pool.run(echoTest(600), abort.signal, { onStart }));
   abort.abort();
   expect(await Promise.all(runs)).toEqual([undefined, undefined]);
-  await pool.close();
+  await pool[Symbol.asyncDispose]();
   expect(startCount).toBe(1);
 });

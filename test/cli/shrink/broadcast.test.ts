@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
+import { type Shrunk } from "../../../src/tester/shrink/shrink.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { formatScenario } from "../../../src/tester/run/faults/scenario.ts";
 import { makeGossipNode } from "./gossip.ts";
@@ -23,8 +23,9 @@ async function shrink(args: string | readonly string[], bug?: string): Promise<S
   return expectShrunk(await shrinkInProcess(args, gossip(bug)));
 }
 
-function summarize({ failure, command, cause }: Shrunk): readonly unknown[] {
-  return [failure.text, command.nodes.length, formatScenario(command.scenario), cause];
+function summarize({ failure, trial, cause }: Shrunk): readonly unknown[] {
+  const { nodes, scenario } = trial.spec;
+  return [failure.text, nodes.length, formatScenario(scenario), cause];
 }
 
 describe("shrinking a buggy broadcast node", () => {
@@ -84,7 +85,7 @@ describe("shrinking a buggy broadcast node", () => {
     const args = bug === "lost-update" ? `${PARTITIONS} --rate 20 --time-limit 5` : PARTITIONS;
     const shrunk = await shrink(args, bug);
     expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
-    expect(shrunk.trial.checked.summary.validity).not.toBe(true);
+    expect(shrunk.trial.summary.validity).not.toBe(true);
   });
 
   test("keeps a kill and restart if the bug is that a restarted node has no topology", async () => {
@@ -186,8 +187,8 @@ describe("checking a failure in real time", () => {
         onFallback: (line) => lines.push(line),
       }),
     );
-    expect([shrunk.needsRealTime, formatScenario(shrunk.command.scenario)]).toEqual([true, CUT]);
-    expect(shrunk.reproduceArgs).not.toContain("--virtual");
+    expect([shrunk.needsRealTime, formatScenario(shrunk.trial.spec.scenario)]).toEqual([true, CUT]);
+    expect(shrunk.reproduction.spec.clock).toBe("real");
     expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 
@@ -209,7 +210,7 @@ test("if the shrinker is interrupted, it returns the smallest failing run so far
   const stop = new AbortController();
   const result = await shrinkInProcess(LOAD, gossip("no-forward"), {
     signal: stop.signal,
-    onTrial: ({ checked }) => checked.verdict?.values?.missing.length && stop.abort(),
+    onTrial: ({ verdict }) => verdict?.values?.missing.length && stop.abort(),
   });
   const { plan, rerunCount, paragraphs } = expectShrunk(result);
   expect([plan.operations.length, rerunCount]).toEqual([1, 0]);

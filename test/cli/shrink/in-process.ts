@@ -1,24 +1,11 @@
 /** Shrinks a failing run without starting any process. The node is given as a function. */
 
-import { withClock, type Pool, type Trial } from "../../../src/cli/search/pool.ts";
-import { record, toTrial } from "../../../src/cli/search/trial.ts";
-import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
-import { shrinkRun, type NotShrunk, type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
-import { type Runner } from "../../../src/cli/test/runner.ts";
-import { type TestCommand } from "../../../src/cli/test/settings.ts";
+import { type Trial } from "../../../src/tester/pool/pool.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { failuresIn } from "../../../src/tester/shrink/failure.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
-
-const NEVER_ABORTED = new AbortController().signal;
-
-export async function runTrial(command: TestCommand, makeNode: NodeFactory): Promise<Trial> {
-  const runner: Runner = { run: (test, { observer }) => runVirtual(test, makeNode, { observer }) };
-  return toTrial(
-    command,
-    await record(runner, command, { directory: "unused", signal: NEVER_ABORTED }),
-  );
-}
+import { shrink, type NotShrunk, type Shrunk } from "../../../src/tester/shrink/shrink.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
 
 interface ShrinkSetup {
   /**
@@ -48,31 +35,15 @@ export async function shrinkInProcess(
     onFallback = () => {},
   }: ShrinkSetup = {},
 ): Promise<Shrunk | NotShrunk> {
-  const command = parseRecordedArgs(typeof args === "string" ? args.split(" ") : args);
-  const { checked, outcome } = await runTrial(command, originalNode);
-  const failures = failuresIn(checked, outcome.violations);
+  const original = await runTrial(parseSpec(args), originalNode);
+  const failures = failuresIn(original);
   if (failures.length === 0) throw new Error("The original run did not fail");
-  let queue: Promise<unknown> = Promise.resolve();
-  const pool: Pool = {
-    clock: "virtual",
-    concurrency: 1,
+  const pool = inProcessPool(({ isRealTime }) => (isRealTime && realTimeNode) || makeNode, {
     hasRealTime: realTimeNode !== undefined,
-    run(test, stop, { isRealTime } = {}) {
-      // Queue the runs, because only one simulation can run in this process at a time.
-      const next = queue.then(async () => {
-        if (stop.aborted) return undefined;
-        const clocked = withClock(test, isRealTime ? "real" : "virtual");
-        const trial = await runTrial(clocked, (isRealTime ? realTimeNode : undefined) ?? makeNode);
-        onTrial?.(trial);
-        return trial;
-      });
-      queue = next;
-      return next;
-    },
-    close: async () => {},
-  };
+    onTrial,
+  });
   const options = { pool, seconds: 600, signal, progress() {}, onFallback };
-  return shrinkRun({ command, checked, failures }, options);
+  return shrink({ ...original, failures }, options);
 }
 
 export function expectShrunk(result: Shrunk | NotShrunk): Shrunk {

@@ -1,10 +1,13 @@
 import { describe, expect, test } from "bun:test";
 import { ErrorCode, Node, RpcError, type Body } from "eddy";
-import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
-import { trialExitCode, testCountFor } from "../../../src/cli/shrink/reproduce.ts";
-import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
+import { toArgs } from "../../../src/tester/args.ts";
+import { hasPassed } from "../../../src/tester/execute.ts";
+import { testCountFor } from "../../../src/tester/shrink/reproduce.ts";
+import { type Shrunk } from "../../../src/tester/shrink/shrink.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { expectShrunk, runTrial, shrinkInProcess } from "./in-process.ts";
+import { runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
+import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
 type Handler = (body: Body, node: Node) => Promise<object> | object;
 
@@ -65,8 +68,8 @@ async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
   const shrunk = expectShrunk(
     await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
   );
-  const rerun = await runTrial(parseRecordedArgs(shrunk.reproduceArgs.slice(1)), makeNode);
-  expect(trialExitCode(rerun)).not.toBe(0);
+  const rerun = await runTrial(parseSpec(toArgs(shrunk.reproduction.spec)), makeNode);
+  expect(hasPassed(rerun)).toBe(false);
   return shrunk;
 }
 
@@ -104,13 +107,13 @@ describe("counters", () => {
   });
 
   test("a stale read occurs only in some runs, so the command to reproduce it runs several tests", async () => {
-    const { title, plan, failedCount, rerunCount, reproduceArgs } = await shrink(
+    const { title, plan, failedCount, rerunCount, reproduction } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
     );
     expect([title, plan.operations.length]).toEqual(["stale read", 1]);
     expect(failedCount).toBeLessThan(rerunCount);
-    expect(reproduceArgs).toContain("--test-count");
+    expect(reproduction.testCount).toBeGreaterThan(1);
   });
 
   test("no cause of the failure is reported unless the nodes' messages prove that cause", async () => {
@@ -254,7 +257,7 @@ describe("transactions", () => {
       const peers = self.nodeIds.filter((id) => id !== self.id);
       await Promise.all(peers.map((peer) => call(self, peer, { type: "ping" })));
     });
-    const { failure, plan, reproduceArgs, paragraphs } = await shrink(
+    const { failure, plan, reproduction, paragraphs } = await shrink(
       "--challenge 6b --partition-kinds one",
       node,
     );
@@ -264,13 +267,13 @@ describe("transactions", () => {
       1,
     ]);
     const fixed = await runTrial(
-      parseRecordedArgs(reproduceArgs.slice(1)),
+      parseSpec(toArgs(reproduction.spec)),
       registers(async () => {}),
     );
-    expect(trialExitCode(fixed)).toBe(0);
+    expect(hasPassed(fixed)).toBe(true);
     expect(paragraphs[0]).toContain("ping to n0 (dropped)");
-    expect(reproduceArgs.join(" ")).toContain(
-      "--consistency-models read-uncommitted --availability total",
+    expect(toArgs(reproduction.spec).join(" ")).toContain(
+      "--availability total --consistency-models read-uncommitted",
     );
   });
 });

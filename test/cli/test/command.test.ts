@@ -1,17 +1,24 @@
 import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
+import { builtInNode, type RunSpec } from "../../../src/tester/spec.ts";
 import { UsageError } from "../../../src/cli/option-values.ts";
 import { formatCommandLine } from "../../../src/cli/self.ts";
 import { type TestCommand } from "../../../src/cli/test/settings.ts";
 import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { testCommandArgs } from "../../../src/cli/test/repeat.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 import { outsideTimeLimit, STEP_WITHOUT_TIME } from "../../support/expected-text.ts";
 
-function parse(...args: readonly string[]): TestCommand {
+/** Returns the command, with the fields of its spec at the top level. */
+function parse(...args: readonly string[]): TestCommand & RunSpec {
   const command = parseTestArgs(args);
   if (command === undefined) throw new Error("Unexpected --help");
-  return command;
+  return { ...command, ...command.spec };
+}
+
+function repeatArgs({ spec, output }: TestCommand): readonly string[] {
+  return testCommandArgs({ spec }, output.store, output.flags).slice(1);
 }
 
 const directory = sharedDirectory();
@@ -25,32 +32,35 @@ function write(text: string): string {
 
 describe("defaults", () => {
   test("match Maelstrom's, except that the node is the built-in one and the seed is random", () => {
-    const command = parse();
+    const command = parseTestArgs([])!;
+    const { seed } = command.spec;
     expect(command).toEqual({
-      ...DEFAULT_OPTIONS,
-      seed: command.seed,
+      spec: {
+        ...DEFAULT_OPTIONS,
+        seed,
+        node: builtInNode(),
+        clock: "real",
+        availability: undefined,
+        isDurable: false,
+        challenge: undefined,
+      },
       testCount: 1,
-      isVirtual: false,
-      bin: undefined,
-      shellCommand: undefined,
-      nodeArgs: [],
-      availability: undefined,
-      isDurable: false,
-      challenge: undefined,
-      storeDir: "store",
-      historyFormat: "full",
-      opensReport: false,
-      isJson: false,
-      printsEdn: false,
-      isVerbose: false,
-      logsStderr: false,
-      logsNetSend: false,
-      logsNetRecv: false,
+      choosesSeeds: false,
+      output: {
+        store: { directory: "store", historyFormat: "full" },
+        opensReport: false,
+        isJson: false,
+        printsEdn: false,
+        isVerbose: false,
+        logsStderr: false,
+        logsNetSend: false,
+        logsNetRecv: false,
+        flags: [],
+      },
       notes: [],
-      repeatArgs: [],
     });
-    expect(Number.isSafeInteger(command.seed)).toBe(true);
-    expect(parse().seed).not.toBe(command.seed);
+    expect(Number.isSafeInteger(seed)).toBe(true);
+    expect(parse().seed).not.toBe(seed);
   });
 });
 
@@ -90,9 +100,9 @@ describe("nodes", () => {
   });
 
   test("receive everything after --, even if it looks like a test option", () => {
-    const { nodeArgs, rate } = parse("--rate", "1", "--", "--rate", "2", "--", "x");
+    const { node, rate } = parse("--bin", "a", "--rate", "1", "--", "--rate", "2", "--", "x");
     expect(rate).toBe(1);
-    expect(nodeArgs).toEqual(["--rate", "2", "--", "x"]);
+    expect(node).toEqual({ kind: "bin", path: "a", args: ["--rate", "2", "--", "x"] });
   });
 });
 
@@ -267,6 +277,7 @@ describe("options", () => {
       ["--strategy", "flood"],
       "unknown option --strategy; it is an option of eddy's built-in node, so pass it after --",
     ],
+    [["--", "--rate", "2"], "node arguments: unknown option --rate"],
     [["--bin", ""], "--bin must be the path of an executable file, such as ./my-node"],
   ])("%p are rejected", (args, text) => {
     expect(() => parseTestArgs(args)).toThrow(UsageError);
@@ -334,7 +345,7 @@ describe("Maelstrom compatibility", () => {
     ];
     const command = parse("--seed", "1", ...ignored.flat(), "--rate", "2");
     expect(command).toEqual(parse("--seed", "1", "--rate", "2"));
-    expect(command.repeatArgs).toEqual(["--rate", "2"]);
+    expect(repeatArgs(command)).toEqual(["--rate", "2", "--seed", "1"]);
   });
 
   test.each([
@@ -400,12 +411,14 @@ describe("a scenario", () => {
   test("that was read from a file is inlined in the arguments that repeat the test", () => {
     const file = write("6s heal\n2s cut n1 from rest");
     for (const args of [["--scenario", file], [`--scenario=${file}`]]) {
-      expect(parse("--rate", "2", ...args, "--virtual").repeatArgs).toEqual([
+      expect(repeatArgs(parse("--seed", "1", "--rate", "2", ...args, "--virtual"))).toEqual([
+        "--virtual",
         "--rate",
         "2",
-        "--virtual",
         "--scenario",
         "2s cut n1 from rest; 6s heal",
+        "--seed",
+        "1",
       ]);
     }
   });
@@ -445,17 +458,9 @@ test("--test-count is accepted if the last seed is exactly the largest safe inte
   expect([seed, testCount]).toEqual([9007199254740990, 2]);
 });
 
-test("the arguments that repeat a test omit --seed, --test-count and everything after --", () => {
-  const args = [
-    "--seed",
-    "1",
-    "--rate=2",
-    "--test-count=9",
-    "--seed=3",
-    "-w",
-    "echo",
-    "--",
-    "--seed",
-  ];
-  expect(parse(...args).repeatArgs).toEqual(["--rate=2", "-w", "echo"]);
+test("the arguments that repeat a test are canonical, with one --seed and no --test-count", () => {
+  const args = "--seed 1 --rate=2 --test-count=9 --bin a --seed=3 -w echo --latency 0 -- --seed";
+  expect(repeatArgs(parse(...args.split(" "))).join(" ")).toBe(
+    "-w echo --rate 2 --bin a --seed 3 -- --seed",
+  );
 });

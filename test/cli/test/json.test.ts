@@ -46,7 +46,9 @@ test("--json prints the results and run details on stdout, and everything else o
     error: null,
   });
   expect(durationMs).toBeGreaterThan(11_000);
-  expect(repeat).toEndWith(`--time-limit 2 --rate 20 --store ${directory}/store --seed 7`);
+  expect(repeat).toEndWith(
+    ` test --json --store ${directory}/store --virtual --rate 20 --time-limit 2 --seed 7`,
+  );
   expect(results).toEqual(JSON.parse(readFileSync(`${store}/results.json`, "utf8")));
   expect(results["valid?"]).toBe(true);
   expect(errors).toStartWith(`Seed 7\n${VALID}`);
@@ -57,7 +59,7 @@ test("with --test-count, --json reports the first test that fails", async () => 
   const { run, results } = await runJson(args);
   expect([run.end, run["exit-code"], run["test-count"], run.seed]).toEqual(["complete", 1, 1, 7]);
   expect([results["valid?"], results["workload"]["lost-count"] > 0]).toEqual([false, true]);
-  expect(run.repeat).toEndWith(` --store ${directory}/store --seed 7 -- --strategy local`);
+  expect(run.repeat).toEndWith(" --time-limit 2 --seed 7 -- --strategy local");
 });
 
 test("with --test-count, --json reports the last test if every test passes", async () => {

@@ -2,8 +2,12 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isLibraryProgram, loadProgram } from "../../../src/cli/test/program.ts";
-import { leaveProcess } from "../../../src/cli/test/virtual-process.ts";
+import { LIBRARY } from "../../../src/cli/library.ts";
+import {
+  isLibraryProgram,
+  loadProgram,
+} from "../../../src/tester/clusters/in-process/library/program.ts";
+import { leaveProcess } from "../../../src/tester/clusters/in-process/library/virtual-process.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 
@@ -24,6 +28,10 @@ function write(name: string, text: string): string {
   return path;
 }
 
+function load(path: string): ReturnType<typeof loadProgram> {
+  return loadProgram(path, LIBRARY, console.warn);
+}
+
 const ECHO = `import { type Host, Node, type Message } from "eddy";
 import { MemoryHost } from "eddy/testing";
 import { identity } from "./identity.ts";
@@ -38,7 +46,7 @@ export function makeNode(host: Host): Node {
 
 test("resolves a program's relative imports, and resolves eddy to the built-in library", async () => {
   write("identity.ts", "export const identity = (value: unknown): unknown => value;\n");
-  const makeNode = await loadProgram(write("node.ts", ECHO));
+  const makeNode = await load(write("node.ts", ECHO));
   const host = new MemoryHost();
   const node = makeNode(host);
   node.receive(init(["n1"]));
@@ -76,7 +84,7 @@ test.each([
   ],
 ])("a program that %s gets separate modules and timers for each node", async (_, end) => {
   write("state.ts", "export const state: number[] = [];\n");
-  const start = await loadProgram(write("node.ts", STATEFUL + end));
+  const start = await load(write("node.ts", STATEFUL + end));
   const startNode = () => {
     const host = new MemoryHost();
     const node = start(host);
@@ -103,7 +111,7 @@ describe("loadProgram's error message includes an example of makeNode", () => {
 
   test("rejects a program that does not export makeNode", async () => {
     const path = write("node.ts", "const makeNode = 1; makeNode;");
-    await expect(loadProgram(path)).rejects.toThrow(`${path} does not export makeNode.${hint}`);
+    await expect(load(path)).rejects.toThrow(`${path} does not export makeNode.${hint}`);
   });
 
   test.each([
@@ -111,7 +119,7 @@ describe("loadProgram's error message includes an example of makeNode", () => {
     ["a promise", "return Promise.resolve();", "Promise { <resolved> }"],
   ])("rejects a program whose makeNode returns %s", async (_, text, shown) => {
     const path = write("node.ts", `export function makeNode() { ${text} }`);
-    await expect(loadProgram(path)).rejects.toThrow(
+    await expect(load(path)).rejects.toThrow(
       `makeNode in ${path} returned ${shown}, which is not a node.${hint}`,
     );
   });
@@ -130,7 +138,7 @@ test.each([
     /'\.\/gone\.ts' from '\S+node\.ts'$/,
   ],
 ])("reports the source location of %s", async (_, text, expected) => {
-  await expect(loadProgram(write("node.ts", text))).rejects.toThrow(expected);
+  await expect(load(write("node.ts", text))).rejects.toThrow(expected);
 });
 
 test("a script is a library program only if it mentions StdioHost or appears to export makeNode", () => {

@@ -61,7 +61,7 @@ test("the g-set example passes a test with partitions and kills", async () => {
 test("reports a node's unhandled rejection, and continues the test", async () => {
   const path = writeEcho('void node.rpc("n1", { type: "gone" }).then((body) => body);');
   const { exitCode, errors } = await startIn(directory, [...ECHO, path]).ended;
-  expect(errors).toStartWith("Uncaught error in a node; the node keeps running");
+  expect(errors).toStartWith("eddy test: Uncaught error in a node; the node keeps running");
   expect(errors).toContain("no handler for gone");
   expect(exitCode).toBe(0);
 });
@@ -111,7 +111,7 @@ test("suggests eddy fuzz only once, even if a user's node passes a challenge twi
   const path = writeEcho("");
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
   const { output } = await startIn(directory, args).ended;
-  expect(output.match(/ fuzz .*/gu)).toEqual([` fuzz --challenge 1 --virtual --bin ${path}`]);
+  expect(output.match(/ fuzz .*/gu)).toEqual([` fuzz --virtual --challenge 1 --bin ${path}`]);
 });
 
 describe("usage errors", () => {

@@ -1,18 +1,25 @@
 import { describe, expect, test } from "bun:test";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { parsePlayArgs } from "../../../src/cli/play/arguments.ts";
 import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { makeInstance } from "../../../src/cli/test/instance.ts";
+import { testCommandArgs } from "../../../src/cli/test/repeat.ts";
 
 describe.each([
   ["test", (line: string) => parseTestArgs(line.split(" "))],
-  ["fuzz", (line: string) => parseFuzzArgs(line.split(" "))?.test],
+  [
+    "fuzz",
+    (line: string) => {
+      const command = parseFuzzArgs(line.split(" "));
+      return command && { ...command, spec: command.space.base };
+    },
+  ],
 ])("eddy %s --bin", (subcommand, parse) => {
   test("passes stray words to the node, and repeats them once, after --", () => {
-    const command = parse("a --bin ./node --verbose true --seed 1 -- --b");
-    expect(command?.nodeArgs).toEqual(["a", "true", "--b"]);
-    expect(command?.notes).toEqual([expect.stringContaining("passing a true to the node")]);
-    expect(command && makeInstance(command, 1).run.test?.args.join(" ")).toBe(
-      "test --bin ./node --verbose --seed 1 -- a true --b",
+    const { spec, notes, output } = parse("a --bin ./node --verbose true --seed 1 -- --b")!;
+    expect(spec.node).toEqual({ kind: "bin", path: "./node", args: ["a", "true", "--b"] });
+    expect(notes).toEqual([expect.stringContaining("passing a true to the node")]);
+    expect(testCommandArgs({ spec }, output.store, output.flags).join(" ")).toBe(
+      "test --verbose --bin ./node --seed 1 -- a true --b",
     );
   });
 
@@ -24,4 +31,14 @@ describe.each([
 
 test("eddy fuzz recognises its own options without their dashes", () => {
   expect(() => parseFuzzArgs(["--bin", "./node", "jobs", "2"])).toThrow("Did you mean --jobs?");
+});
+
+test("eddy play passes stray words to the node", () => {
+  const command = parsePlayArgs(["a", "--bin", import.meta.path, "--", "--b"]);
+  expect(command?.initial.node).toEqual({
+    kind: "bin",
+    path: import.meta.path,
+    args: ["a", "--b"],
+  });
+  expect(command?.notes).toEqual([expect.stringContaining("passing a to the node")]);
 });

@@ -6,8 +6,12 @@
 import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { programRunner } from "../../../src/cli/test/in-process-runner.ts";
-import { checkHistory, completeOptions, type Outcome } from "../../../src/tester/tester.ts";
+import { LIBRARY } from "../../../src/cli/library.ts";
+import { openBackend } from "../../../src/tester/backends.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { completeSpec } from "../../../src/tester/spec.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
+import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 
 const directory = emptyDirectory();
@@ -32,10 +36,14 @@ export function makeNode(host) {
 }`,
   );
   const argv = [...process.argv];
-  const runner = await programRunner(path, []);
+  const spec = completeSpec({
+    ...OPTIONS,
+    clock: "virtual",
+    node: { kind: "bin", path, args: [] },
+  });
+  const backend = await openBackend(spec, { library: LIBRARY });
   process.argv.splice(0, Infinity, ...argv);
-  const { signal } = new AbortController();
-  const outcome = await runner.run(OPTIONS, { directory: runDirectory, observer: {}, signal });
+  const outcome = await backend.run(spec, { directory: runDirectory });
   return { ...outcome, log: readFileSync(join(runDirectory, "node-logs/n0.log"), "utf8") };
 }
 

@@ -6,7 +6,7 @@
 
 import { heapStats } from "bun:jsc";
 import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { BroadcastServer } from "../../../src/broadcast/server.ts";
 import { tree } from "../../../src/broadcast/strategies/tree.ts";
 import { type NodeProgram, type Host, type AppendRecord } from "../../../src/node/host.ts";

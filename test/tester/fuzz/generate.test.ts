@@ -1,30 +1,28 @@
 import { describe, expect, test } from "bun:test";
 import { parseFuzzArgs, type FuzzCommand } from "../../../src/cli/fuzz/command.ts";
-import { toTestCommand } from "../../../src/cli/fuzz/run-command.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import {
-  CHALLENGES,
-  checkOptions,
-  generateRun,
-  unusualConditions,
-  type FuzzRun,
-} from "../../../src/tester/tester.ts";
+import { toArgs } from "../../../src/tester/args.ts";
+import { unusualConditions } from "../../../src/tester/fuzz/conditions.ts";
+import { generateRun } from "../../../src/tester/fuzz/generate.ts";
+import { type RunSpec } from "../../../src/tester/spec.ts";
+import { CHALLENGES } from "../../../src/tester/verdict/challenge.ts";
+import { checkOptions } from "../../../src/tester/workloads/test-options.ts";
+import { parseSpec } from "../../support/spec.ts";
 
 function parse(line: string, ...args: readonly string[]): FuzzCommand {
   return parseFuzzArgs(["--seed", "1", ...line.split(" "), ...args])!;
 }
 
-function generate(line: string, count = 120, ...args: readonly string[]): FuzzRun[] {
+function generate(line: string, count = 120, ...args: readonly string[]): RunSpec[] {
   const { space } = parse(line, ...args);
   return Array.from({ length: count }, (_, index) => generateRun(space, index));
 }
 
-function distinct<Value>(runs: readonly FuzzRun[], of: (run: FuzzRun) => Value | Value[]): Value[] {
+function distinct<Value>(runs: readonly RunSpec[], of: (run: RunSpec) => Value | Value[]): Value[] {
   return [...new Set(runs.flatMap(of))].toSorted() as Value[];
 }
 
 /** The run's random and scripted faults. "ask" and "broadcast" are requests, not faults. */
-function listFaults({ scenario, faults }: FuzzRun): string[] {
+function listFaults({ scenario, faults }: RunSpec): string[] {
   const actions = scenario.map(({ action }) => action);
   return [...faults, ...actions.filter((action) => action !== "ask" && action !== "broadcast")];
 }
@@ -104,10 +102,10 @@ test.each([
   "-w lin-kv --nemesis partition,kill,pause,one-way,loss,duplicate",
   "-w txn-list-append --nodes a,b --availability 0.5",
 ])("with %s, each run's command line parses back to the same run", (line) => {
-  const { test: base, space } = parse(line);
+  const { space } = parse(line);
   for (const index of [0, 1, 30, 31, 32, 33, 99]) {
-    const { repeatArgs, notes: _, ...command } = toTestCommand(base, generateRun(space, index));
-    expect(parseTestArgs([...repeatArgs, "--seed", `${command.seed}`])).toMatchObject(command);
+    const run = generateRun(space, index);
+    expect(parseSpec(toArgs(run))).toEqual(run);
   }
 });
 

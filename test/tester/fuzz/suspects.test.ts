@@ -1,31 +1,18 @@
 import { expect, test } from "bun:test";
 import { parseNodeArgs } from "../../../src/cli/node.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { record, toTrial, type Trial } from "../../../src/cli/search/trial.ts";
+import { type Trial } from "../../../src/tester/pool/pool.ts";
 import { type Host, KV, Node } from "../../../src/index.ts";
-import {
-  decodeOutcome,
-  encodeOutcome,
-  runVirtual,
-  suspectsIn,
-} from "../../../src/tester/tester.ts";
+import { suspectsIn } from "../../../src/tester/fuzz/suspects.ts";
+import { decodeOutcome, encodeOutcome } from "../../../src/tester/pool/outcome-codec.ts";
+import { runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
 import { makeNode as makeBuiltInNode } from "../../../src/broadcast/make-node.ts";
-import { formatResults } from "../../../src/tester/system.ts";
+import { formatResults } from "../../../src/tester/store/results.ts";
 
 type MakeNode = (host: Host) => Node;
 
-async function run(
-  makeNode: Parameters<typeof runVirtual>[1],
-  line: string,
-  scenario = "",
-): Promise<Trial> {
-  const command = parseTestArgs([...line.split(" "), "--seed", "1", "--scenario", scenario])!;
-  const recording = await record(
-    { run: (options, { observer }) => runVirtual(options, makeNode, { observer }) },
-    command,
-    { directory: "unused", signal: new AbortController().signal },
-  );
-  return toTrial(command, recording);
+function run(makeNode: MakeNode, line: string, scenario = ""): Promise<Trial> {
+  return runTrial(parseSpec([...line.split(" "), "--seed", "1", "--scenario", scenario]), makeNode);
 }
 
 /**
@@ -34,7 +21,7 @@ async function run(
  * run's latency counts as added by the fuzzer.
  */
 function suspects(trial: Trial): string[] {
-  return suspectsIn(trial, { ...trial.command, latencyMs: 0 }).map(({ kind }) => kind);
+  return suspectsIn(trial, { ...trial.spec, latencyMs: 0 }).map(({ kind }) => kind);
 }
 
 /**
@@ -69,7 +56,7 @@ test("a final read that the node never replies to is a suspect", async () => {
 
 test("a read that times out while the node is making slow round trips is not a suspect", async () => {
   const trial = await run(nodeWithRoundTrips(20), FINAL_READ);
-  expect(trial.checked.verdict?.timeoutCount).toBe(1);
+  expect(trial.verdict?.timeoutCount).toBe(1);
   expect(suspects(trial)).toEqual([]);
 });
 
@@ -78,7 +65,7 @@ const GENERATE = '0s ask n0 {"type":"generate"}';
 
 test("a late reply on a healthy network counts as overload, so it is not a suspect", async () => {
   const trial = await run(nodeWithRoundTrips(15), `${AVAILABLE} --latency 200`, GENERATE);
-  expect(trial.checked.verdict?.availability.validity).toBe(false);
+  expect(trial.verdict?.availability.validity).toBe(false);
   expect(suspects(trial)).toEqual([]);
 });
 
@@ -112,7 +99,7 @@ test("a short run in which no cas succeeds gets an invalid verdict, but has no s
     "-w lin-kv --node-count 1 --rate 0 --time-limit 1",
     cas,
   );
-  expect(trial.checked.summary.validity).toBe(false);
+  expect(trial.summary.validity).toBe(false);
   expect(suspects(trial)).toEqual([]);
 });
 
@@ -120,7 +107,7 @@ test("an outcome gives the same results after being encoded, cloned and decoded"
   const line =
     "--node-count 3 --rate 20 --time-limit 3 --nemesis partition,kill --nemesis-interval 1";
   const trial = await run((host) => makeBuiltInNode(host, parseNodeArgs([])!.node), line);
-  const outcome = decodeOutcome(structuredClone(encodeOutcome(trial.outcome)), trial.command);
-  const { verdict } = toTrial(trial.command, { ...trial, outcome }).checked;
-  expect(formatResults(verdict!).edn).toBe(formatResults(trial.checked.verdict!).edn);
+  const outcome = decodeOutcome(structuredClone(encodeOutcome(trial.outcome)), trial.spec);
+  const { verdict } = await runTrial(trial.spec, { run: async () => outcome });
+  expect(formatResults(verdict!).edn).toBe(formatResults(trial.verdict!).edn);
 });

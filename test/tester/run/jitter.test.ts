@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { isClient } from "../../../src/node/message.ts";
 import { makeJitter } from "../../../src/tester/run/jitter.ts";
-import { simulate } from "../../../src/tester/virtual.ts";
+import { simulate } from "../../../src/tester/simulate.ts";
 import { nodeNames } from "../../../src/tester/workloads/test-options.ts";
 import { strategyNode } from "../node-programs.ts";
 

@@ -8,8 +8,8 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/run-test.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { strategyNode } from "../node-programs.ts";
 
 /** Overloads two nodes that share a core and take 100 ms per message. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/run-test.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {

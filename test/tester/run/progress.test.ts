@@ -11,6 +11,7 @@ import { until } from "../../support/waiting.ts";
 const SILENT: ProgressOptions = {
   isVirtual: true,
   isVerbose: false,
+  logsStderr: false,
   logsNetSend: false,
   logsNetRecv: false,
   isTerminal: false,
@@ -70,7 +71,10 @@ test("logs sends with logsNetSend, and deliveries and drops with logsNetRecv", (
 });
 
 test("the status line shows the time, the phase, the counts and the active faults", async () => {
-  const { progress, statusLines, lines } = makeRecordingProgress({ isTerminal: true });
+  const { progress, statusLines, lines } = makeRecordingProgress({
+    logsStderr: true,
+    isTerminal: true,
+  });
   progress.phase("load", 1000);
   progress.operation(operation(0, "read", null));
   progress.network("send", PACKET, 1234);
@@ -87,7 +91,7 @@ test("the status line shows the time, the phase, the counts and the active fault
   statusLines.length = 0;
   await until(() => statusLines.length > 0);
   expect(statusLines.at(-1)).toBe("2.0 s  recovery  1 operation  1 message  no faults");
-  progress.log("n1\thello");
+  progress.log("n1", "hello", 2000);
   expect(lines).toEqual(["n1\thello"]);
   expect(statusLines.at(-1)).toBe("");
   progress.close();

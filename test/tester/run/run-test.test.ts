@@ -8,9 +8,10 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome, type RunObserver, type Phase } from "../../../src/tester/run/run-test.ts";
+import { type RunObserver, type Phase } from "../../../src/tester/run/observer.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
 import { STORM_MESSAGES } from "../../../src/tester/run/storm.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import {
   reply,

@@ -9,7 +9,7 @@ import {
   addServices,
   SERVICES,
 } from "../../../src/tester/run/services.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { interceptAll } from "../node-programs.ts";
 import { testNetwork } from "./test-network.ts";
 import {

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { readHistory } from "../verdict/histories.ts";
+import { TOPOLOGIES } from "../../../src/tester/run/options.ts";
 import {
   completeOptions,
   nodeNames,
-  TOPOLOGIES,
   type TestOptions,
-} from "../../../src/tester/tester.ts";
-import { type Outcome } from "../../../src/tester/run/run-test.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+} from "../../../src/tester/workloads/test-options.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { parseMessageLine } from "../../../src/tester/run/wire.ts";
 import { reply, strategyNode, interceptAll, interceptRequests } from "../node-programs.ts";

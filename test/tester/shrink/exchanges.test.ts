@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
-import { findExchanges, type NetworkEvent } from "../../../src/tester/shrink/exchanges.ts";
+import { type NetworkEvent } from "../../../src/tester/run/recording.ts";
+import { findExchanges } from "../../../src/tester/shrink/exchanges.ts";
 
 type Message = readonly [timeMs: number, src: string, dest: string, content: PacketContent];
 

@@ -1,9 +1,10 @@
 import { expect, test } from "bun:test";
 import { parseScenario } from "../../../src/tester/run/faults/scenario.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { failuresIn, isSameFailure, type Failure } from "../../../src/tester/shrink/failure.ts";
+import { failuresIn, isSameFailure } from "../../../src/tester/shrink/failure.ts";
+import { type Failure } from "../../../src/tester/workloads/failure.ts";
 import { checkRun } from "../../../src/tester/verdict/checked-run.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../../src/examples/registers.ts";

@@ -4,25 +4,26 @@
  */
 
 import { expect, test } from "bun:test";
-import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
 import { makeNode as makeCounter } from "../../../src/examples/counter-gossip.ts";
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLists } from "../../../src/examples/lists.ts";
 import { makeNode as makeLog } from "../../../src/examples/log.ts";
+import { toArgs } from "../../../src/tester/args.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../src/tester/history/history.ts";
 import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
-import { lastStepMs, toTestArgs, toTestOptions } from "../../../src/tester/shrink/plan.ts";
+import { lastStepMs, toSpec } from "../../../src/tester/shrink/plan.ts";
 import { planFromHistory } from "../../../src/tester/shrink/recorded-plan.ts";
 import { REDUCTIONS } from "../../../src/tester/shrink/reductions.ts";
 import { excerpts, guesses } from "../../../src/tester/shrink/starting-points.ts";
 import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import {
   checkOptions,
   completeOptions,
   nodeNames,
 } from "../../../src/tester/workloads/test-options.ts";
+import { parseSpec } from "../../support/spec.ts";
 import { strategyNode } from "../node-programs.ts";
 
 /** The requests in a history, sorted. Final reads and deliberate client crashes are left out. */
@@ -52,11 +53,11 @@ test.each([
     const options = completeOptions({ ...base, seed: 2 });
     const { history } = await runVirtual(options, makeNode);
     const plan = planFromHistory(history, options);
-    const replay = completeOptions(toTestOptions(plan));
+    const replay = toSpec(plan);
     const replayed = await runVirtual(replay, makeNode);
     expect(requestsIn(replayed.history)).toEqual(requestsIn(history));
     expect(checkHistory(replayed.history, replay).workloadVerdict.validity).toBe(true);
-    expect(parseRecordedArgs(toTestArgs(plan)).scenario).toEqual(replay.scenario);
+    expect(parseSpec(toArgs(replay)).scenario).toEqual(replay.scenario);
   },
 );
 
@@ -85,7 +86,7 @@ function faultsAt(history: readonly Operation[], timeMs: number): ReadonlySet<un
 
 test("a plan reproduces overlapping faults, even though any heal step ends all network faults", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
-  const replay = completeOptions(toTestOptions(planFromHistory(history, FAULTY)));
+  const replay = toSpec(planFromHistory(history, FAULTY));
   const replayed = await runVirtual(replay, strategyNode("local"));
   expect(faultsAt(history, 50)).toContain(0.125);
   for (let timeMs = 10; timeMs < 4000; timeMs += 100) {
@@ -99,7 +100,7 @@ test("all of the shrinker's starting plans and reduced plans have acceptable tes
   const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;
   const reduced = REDUCTIONS.flatMap((reduce) => [...reduce(plan, failure)]);
   for (const candidate of [...guesses(plan), ...excerpts(plan, [failure]), ...reduced]) {
-    checkOptions(completeOptions(toTestOptions(candidate)));
+    checkOptions(toSpec(candidate));
     expect(lastStepMs(candidate)).toBeLessThanOrEqual(candidate.options.timeLimitSeconds * 1000);
     expect(candidate.options.timeLimitSeconds).toBeLessThanOrEqual(FAULTY.timeLimitSeconds);
   }

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
 import { type Exchange } from "../../../src/tester/shrink/exchanges.ts";
-import { type Failure } from "../../../src/tester/shrink/failure.ts";
+import { type Failure } from "../../../src/tester/workloads/failure.ts";
 import { type Plan } from "../../../src/tester/shrink/plan.ts";
 import { serviceCause, type Cause } from "../../../src/tester/shrink/service-cause.ts";
 import { completeOptions } from "../../../src/tester/workloads/test-options.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { type NetworkEvent } from "../../../src/tester/shrink/exchanges.ts";
-import { type Failure } from "../../../src/tester/shrink/failure.ts";
+import { type NetworkEvent } from "../../../src/tester/run/recording.ts";
+import { type Failure } from "../../../src/tester/workloads/failure.ts";
 import { setCause } from "../../../src/tester/shrink/set-cause.ts";
 
 const MISSING: Failure = {

@@ -9,7 +9,7 @@ import { readHistoryFile } from "../../../src/tester/store/history-reader.ts";
 import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import { checkFile } from "../../../src/tester/store/check.ts";
 import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { strategyNode } from "../node-programs.ts";
 import { emptyDirectory, sharedDirectory } from "../../support/directory.ts";
 
@@ -29,7 +29,10 @@ function compactLines(values: readonly string[]): readonly string[] {
     const value: Edn = readEdn(text);
     const operation = { index, timeNs: 0, type: "ok", process: 0, f: "read", value } as const;
     const read = store.recordRead("n1", value);
-    files.append(operation, read === undefined ? operation : { ...operation, value: null, read });
+    files.operation(
+      operation,
+      read === undefined ? operation : { ...operation, value: null, read },
+    );
   }
   files.close();
   return readFileSync(`${directory}/history.edn`, "utf8").trimEnd().split("\n");
@@ -65,8 +68,8 @@ async function run(path: string): Promise<readonly Operation[]> {
   const full = openHistory(`${path}/full`, "full");
   const compact = openHistory(`${path}/compact`, "compact");
   const operation = (original: Operation, inMemory: Operation): void => {
-    full.append(original, inMemory);
-    compact.append(original, inMemory);
+    full.operation(original, inMemory);
+    compact.operation(original, inMemory);
   };
   const { history } = await runVirtual(options, strategyNode("retry"), { observer: { operation } });
   full.close();

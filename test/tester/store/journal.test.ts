@@ -33,9 +33,9 @@ describe("the journal", () => {
   test("includes the body only in the send event", () => {
     const message = packet('{"type":"broadcast","message":1}');
     const lines = written((journal) => {
-      journal.recordEvent("send", message, 12.34567);
-      journal.recordEvent("recv", message, 22.5);
-      journal.recordEvent("drop", message, 23);
+      journal.network("send", message, 12.34567);
+      journal.network("recv", message, 22.5);
+      journal.network("drop", message, 23);
     });
     const common = { id: 7, src: "n1", dest: "n2", type: "broadcast" };
     expect(lines).toEqual([
@@ -54,8 +54,8 @@ describe("the journal", () => {
     ['{"type":"x","more":"\u2028"}', "x"],
   ])("writes valid JSON for the body %s", (body, type) => {
     const lines = written((journal) => {
-      journal.recordEvent("send", packet(body), 0);
-      journal.recordEvent("recv", packet(body), 0);
+      journal.network("send", packet(body), 0);
+      journal.network("recv", packet(body), 0);
     });
     expect(lines).toMatchObject([{ event: "send", type, body: JSON.parse(body) }, { type }]);
   });
@@ -65,8 +65,8 @@ describe("the journal", () => {
     const message = "It is not a message:\n    hello\nThe end of its log:\n  bye";
     const lines = written((journal) => {
       journal.log("n1", "\u001b[1mup", 1);
-      journal.recordViolations([{ ...violation, message }]);
-      journal.recordEvent("recv", packet("{}"), 2);
+      journal.end({ violations: [{ ...violation, message }] });
+      journal.network("recv", packet("{}"), 2);
     });
     expect(lines.slice(1)).toEqual([
       { time: 1, event: "log", node: "n1", text: "\u001b[1mup" },
@@ -76,9 +76,9 @@ describe("the journal", () => {
 
   test("escapes node names", () => {
     const names = { src: 'a"\\\n', dest: "\u0001" };
-    expect(written((journal) => journal.recordEvent("send", packet("{}", names), 0))).toMatchObject(
-      [names],
-    );
+    expect(written((journal) => journal.network("send", packet("{}", names), 0))).toMatchObject([
+      names,
+    ]);
   });
 });
 
@@ -89,7 +89,7 @@ describe("the journal's size limits", () => {
     "a message from %s to %s is recorded without its body if the body exceeds 1000 characters",
     (src, dest) => {
       const lines = written((journal) => {
-        for (const body of bodies) journal.recordEvent("send", packet(body, { src, dest }), 0);
+        for (const body of bodies) journal.network("send", packet(body, { src, dest }), 0);
       });
       expect(bodies.map(({ length }) => length)).toEqual([1000, 1001]);
       expect(lines[0]).toHaveProperty("body");
@@ -101,7 +101,7 @@ describe("the journal's size limits", () => {
     const [, long = ""] = bodies;
     const lines = written(
       (journal) => {
-        for (let time = 0; time < 3; time++) journal.recordEvent("send", packet(long), time);
+        for (let time = 0; time < 3; time++) journal.network("send", packet(long), time);
       },
       undefined,
       2 * long.length,
@@ -124,7 +124,7 @@ describe("the journal's size limits", () => {
 
   test("events beyond the limit are counted but not written", () => {
     const lines = written((journal) => {
-      for (let time = 0; time < 5; time++) journal.recordEvent("send", packet("{}"), time);
+      for (let time = 0; time < 5; time++) journal.network("send", packet("{}"), time);
     }, 3);
     expect(lines.slice(0, 3)).toMatchObject([{ time: 0 }, { time: 1 }, { time: 2 }]);
     expect(lines.slice(3)).toEqual([{ event: "truncated", missing: 2 }]);

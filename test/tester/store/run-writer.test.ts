@@ -22,10 +22,10 @@ function read(file: string): string {
 }
 
 test("each run gets its own directory, and the `latest` symlinks point to the newest run", () => {
-  const first = new Store(`${root}/store`, "broadcast", STARTED);
-  const second = new Store(`${root}/store`, "broadcast", STARTED);
-  first.journal.close();
-  second.journal.close();
+  const first = new Store(`${root}/store`, "broadcast", STARTED, "full");
+  const second = new Store(`${root}/store`, "broadcast", STARTED, "full");
+  first.close();
+  second.close();
   expect(first.path).toBe(`${root}/store/broadcast/20261121T103755.768Z`);
   expect(second.path).toBe(`${root}/store/broadcast/20261121T103755.769Z`);
   expect(readlinkSync(`${root}/store/latest`)).toBe("broadcast/20261121T103755.769Z");
@@ -34,8 +34,8 @@ test("each run gets its own directory, and the `latest` symlinks point to the ne
 
 test("if `latest` is a directory instead of a symlink, the store keeps the directory and warns", () => {
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
-  const store = new Store(`${root}/store`, "broadcast", STARTED);
-  store.journal.close();
+  const store = new Store(`${root}/store`, "broadcast", STARTED, "full");
+  store.close();
   expect(store.warnings).toEqual([
     expect.stringMatching(/\/store\/latest to this run: it is a directory, perhaps a copy/u),
   ]);
@@ -45,14 +45,13 @@ test("if `latest` is a directory instead of a symlink, the store keeps the direc
 });
 
 test("the history is written as EDN and as text", () => {
-  const store = new Store(root, "broadcast", STARTED);
-  store.journal.close();
+  const store = new Store(root, "broadcast", STARTED, "full");
   const operations: Operation[] = [
     { index: 0, timeNs: 7, type: "invoke", process: 0, f: "read", value: null },
     { index: 1, timeNs: 9, type: "ok", process: 0, f: "read", value: [1, 2] },
   ];
-  for (const operation of operations) store.history.append(operation, operation);
-  store.history.close();
+  for (const operation of operations) store.observer.operation?.(operation, operation);
+  store.close();
   expect(read("latest/history.edn")).toBe(
     "{:index 0, :time 7, :type :invoke, :process 0, :f :read, :value nil}\n" +
       "{:index 1, :time 9, :type :ok, :process 0, :f :read, :value [1 2]}\n",
@@ -61,8 +60,8 @@ test("the history is written as EDN and as text", () => {
 });
 
 test("results are written as EDN and as JSON", () => {
-  const store = new Store(root, "broadcast", STARTED);
-  store.journal.close();
+  const store = new Store(root, "broadcast", STARTED, "full");
+  store.close();
   store.writeResults({ edn: "{:ok-fraction 1.0}", line: "", json: { "ok-fraction": 1 } });
   expect(read("latest/results.edn")).toBe("{:ok-fraction 1.0}\n");
   expect(read("latest/results.json")).toBe('{\n  "ok-fraction": 1\n}\n');
@@ -88,8 +87,8 @@ test("TextFile writes on flush and when its buffer fills up", () => {
 });
 
 test.skipIf(!existsSync("/dev/full"))("a full disk leaves the previous run.json intact", () => {
-  const store = new Store(root, "broadcast", STARTED);
-  store.journal.close();
+  const store = new Store(root, "broadcast", STARTED, "full");
+  store.close();
   store.writeRun({ ...RUN, end: "running" });
   symlinkSync("/dev/full", `${store.path}/run.json.next`);
   expect(() => store.writeRun(RUN)).toThrow("no space left");

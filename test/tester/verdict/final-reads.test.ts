@@ -1,14 +1,13 @@
 import { describe, expect, test } from "bun:test";
-import { checkOutcome, makeInstance } from "../../../src/cli/test/instance.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
 import { Node } from "../../../src/node/node.ts";
 import { toEdnLine } from "../../../src/tester/history/history.ts";
 import { checkFile } from "../../../src/tester/store/check.ts";
 import { formatRun } from "../../../src/tester/store/run-json.ts";
 import { summarizeVerdict, type Summary } from "../../../src/tester/verdict/summary.ts";
 import { checkHistory, type CheckOptions } from "../../../src/tester/verdict/verdict.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
 import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+import { runTrial, runVirtual } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
 import { directoryFactory } from "../store/runs.ts";
 import { checkBroadcast, resultField } from "./histories.ts";
 
@@ -178,21 +177,22 @@ describe("a node that never answers", () => {
   });
 
   test("is named by eddy test, and again by eddy check", async () => {
-    const command = parseTestArgs(["-w", "echo", "--node-count", "3", "--seed", "1"]);
-    if (command === undefined) throw new Error("Expected a test command");
-    const outcome = await runVirtual(command, (host) => {
+    const spec = parseSpec("-w echo --node-count 3 --seed 1");
+    const { run, history, summary } = await runTrial(spec, (host) => {
       const node = new Node(host);
       node.on("echo", (request) => {
         if (node.id === "n0") node.reply(request, { type: "echo_ok", echo: request.body["echo"] });
       });
       return node;
     });
-    const { run, history, summary } = checkOutcome(makeInstance(command, 1), outcome);
     expect(summary).toMatchObject({
       validity: true,
       caveats: [expect.stringMatching(/^n1 and n2 never answered a request/u)],
     });
-    const files = { "history.edn": history.map(toEdnLine).join("\n"), "run.json": formatRun(run) };
+    const files = {
+      "history.edn": history.map(toEdnLine).join("\n"),
+      "run.json": formatRun({ ...run, exitCode: 0, repeat: "" }),
+    };
     expect((await checkFile(makeDirectory(files))).summary.caveats).toEqual(summary.caveats);
   });
 });
@@ -202,9 +202,8 @@ describe("a node that hangs after five reads", () => {
     { flags: [], validity: "unknown" },
     { flags: ["--faithful"], validity: true },
   ])("gets the same verdict from eddy test and eddy check: %j", async ({ flags, validity }) => {
-    const command = parseTestArgs(["--challenge", "3a", "--seed", "1", ...flags]);
-    if (command === undefined) throw new Error("Expected a test command");
-    const outcome = await runVirtual(command, (host) => {
+    const spec = parseSpec(["--challenge", "3a", "--seed", "1", ...flags]);
+    const result = await runTrial(spec, (host) => {
       const node = new Node(host);
       const messages: unknown[] = [];
       let readCount = 0;
@@ -218,7 +217,8 @@ describe("a node that hangs after five reads", () => {
       });
       return node;
     });
-    const { run, history, summary } = checkOutcome(makeInstance(command, 1), outcome);
+    const { history, summary } = result;
+    const run = { ...result.run, exitCode: 0, repeat: "eddy test" };
     expect(summary.validity).toBe(validity);
     const files = { "history.edn": history.map(toEdnLine).join("\n"), "run.json": formatRun(run) };
     const stored = await checkFile(makeDirectory(files));

@@ -1,17 +1,11 @@
 import { expect, test } from "bun:test";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { makeInstance, type SeededCommand } from "../../../src/cli/test/instance.ts";
+import { nthTest, parseTestArgs } from "../../../src/cli/test/command.ts";
 import { Node } from "../../../src/node/node.ts";
 import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
 import { findPartitioningSeed, partitionsNetwork } from "../../../src/tester/workloads/seeds.ts";
 import { type TestOptions } from "../../../src/tester/workloads/test-options.ts";
-
-function parse(...args: string[]): SeededCommand {
-  const command = parseTestArgs(args);
-  if (command === undefined) throw new Error("Expected a test command");
-  return command;
-}
 
 /** Runs the nemesis without any load, and returns the total duration of the partitions. */
 async function measurePartitionsMs(options: TestOptions): Promise<number> {
@@ -26,11 +20,11 @@ async function measurePartitionsMs(options: TestOptions): Promise<number> {
 test("predicts which seeds of challenge 6b partition the network", async () => {
   const seedsWithoutPartition: number[] = [];
   for (let seed = 1; seed <= 40; seed++) {
-    const command = parse("--challenge", "6b", "--seed", `${seed}`);
-    const isPartitioned = (await measurePartitionsMs(command)) > 0;
-    expect([seed, partitionsNetwork(command)]).toEqual([seed, isPartitioned]);
+    const spec = parseSpec(`--challenge 6b --seed ${seed}`);
+    const isPartitioned = (await measurePartitionsMs(spec)) > 0;
+    expect([seed, partitionsNetwork(spec)]).toEqual([seed, isPartitioned]);
     if (!isPartitioned) seedsWithoutPartition.push(seed);
-    const chosen = { ...command, seed: findPartitioningSeed(command) ?? NaN };
+    const chosen = { ...spec, seed: findPartitioningSeed(spec) ?? NaN };
     // The chosen seed must partition the network for at least a tenth of the 20 s test.
     expect(await measurePartitionsMs(chosen)).toBeGreaterThan(1990);
   }
@@ -38,21 +32,21 @@ test("predicts which seeds of challenge 6b partition the network", async () => {
 });
 
 test("without --seed, each run of a challenge gets a different seed that partitions the network", () => {
-  const first = parse("--challenge", "6b", "--test-count", "30");
-  const commands = Array.from({ length: 30 }, (_, index) => makeInstance(first, index + 1).command);
-  expect(commands.filter((command) => !partitionsNetwork(command))).toEqual([]);
-  expect(new Set(commands.map(({ seed }) => seed)).size).toBe(30);
+  const first = parseTestArgs(["--challenge", "6b", "--test-count", "30"])!;
+  const specs = Array.from({ length: 30 }, (_, index) => nthTest(first, index + 1));
+  expect(specs.filter((spec) => !partitionsNetwork(spec))).toEqual([]);
+  expect(new Set(specs.map(({ seed }) => seed)).size).toBe(30);
 });
 
 test("an explicit --seed is kept, but the user is told if that seed causes no partition", () => {
-  const command = parse("--challenge", "6b", "--seed", "2");
-  expect([1, 2].map((index) => makeInstance(command, index).command.seed)).toEqual([2, 3]);
-  const better = findPartitioningSeed(command);
+  const command = parseTestArgs(["--challenge", "6b", "--seed", "2"])!;
+  expect([1, 2].map((index) => nthTest(command, index).seed)).toEqual([2, 3]);
+  const better = findPartitioningSeed(command.spec);
   expect(command.notes).toEqual([`seed 2 does not partition the network; --seed ${better} does`]);
-  expect(parse("--challenge", "6b", "--seed", `${better}`).notes).toEqual([]);
+  expect(parseTestArgs(["--challenge", "6b", "--seed", `${better}`])!.notes).toEqual([]);
 });
 
 test("the search for a seed gives up if the test can never partition the network", () => {
-  expect(findPartitioningSeed(parse("--challenge", "6b", "--node-count", "1"))).toBeUndefined();
-  expect(findPartitioningSeed(parse("--challenge", "3b"))).toBeUndefined();
+  expect(findPartitioningSeed(parseSpec("--challenge 6b --node-count 1"))).toBeUndefined();
+  expect(findPartitioningSeed(parseSpec("--challenge 3b"))).toBeUndefined();
 });

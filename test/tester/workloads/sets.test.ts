@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/run-test.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { type Host } from "../../../src/node/host.ts";
 import { type Node } from "../../../src/node/node.ts";

@@ -1,77 +1,78 @@
 import { expect, test } from "bun:test";
-import { generateRun } from "../../../src/tester/fuzz/generate.ts";
+import { inProcessBackend } from "../../../src/tester/clusters/in-process/backend.ts";
+import { execute, type RunResult } from "../../../src/tester/execute.ts";
+import { fuzz, type FuzzResult } from "../../../src/tester/fuzz/fuzz.ts";
 import { makeSearchSpace } from "../../../src/tester/fuzz/space.ts";
-import { findExchanges, type NetworkEvent } from "../../../src/tester/shrink/exchanges.ts";
+import { type Trial } from "../../../src/tester/pool/pool.ts";
 import { failuresIn } from "../../../src/tester/shrink/failure.ts";
-import { toTestOptions } from "../../../src/tester/shrink/plan.ts";
-import { planFromHistory } from "../../../src/tester/shrink/recorded-plan.ts";
-import { findMinimal } from "../../../src/tester/shrink/search.ts";
-import { formatTimeline } from "../../../src/tester/shrink/timeline.ts";
-import { checkRun } from "../../../src/tester/verdict/checked-run.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { shrink } from "../../../src/tester/shrink/shrink.ts";
+import { completeSpec } from "../../../src/tester/spec.ts";
 import { getWorkload, registerWorkload } from "../../../src/tester/workloads/index.ts";
-import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
+import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 import { TOY, TOY_WORKLOAD, toyNode } from "./toy.ts";
 
-const OPTIONS = completeOptions({ workload: TOY, nodes: ["n0", "n1", "n2"], timeLimitSeconds: 5 });
+const SPEC = completeSpec({
+  workload: TOY,
+  nodes: ["n0", "n1", "n2"],
+  timeLimitSeconds: 5,
+  clock: "virtual",
+});
 
-async function run(options: TestOptions, hasBug: boolean) {
-  const events: NetworkEvent[] = [];
-  const outcome = await runVirtual(options, toyNode({ hasBug }), {
-    observer: { network: (type, packet, timeMs) => void events.push({ ...packet, type, timeMs }) },
+/** The shortest run that shows the bug: two nodes each issue a dispenser's first ticket. */
+const MINIMAL_TIMELINE = /^ +0 ms {2}n\d {2}poll (\w+) → 1\n +0 ms {2}n\d {2}poll \1 → 1$/u;
+
+function run(hasBug: boolean): Promise<RunResult> {
+  return execute(SPEC, inProcessBackend(toyNode({ hasBug })));
+}
+
+async function runFuzzer(hasBug: boolean): Promise<FuzzResult & { readonly trials: Trial[] }> {
+  const options = { space: makeSearchSpace(SPEC, new Set()), seconds: 600, maxRuns: 12, jobs: 1 };
+  const trials: Trial[] = [];
+  await using pool = inProcessPool(() => toyNode({ hasBug }), {
+    onTrial: (trial) => trials.push(trial),
   });
-  const checked = checkRun(outcome.history, { end: "complete", judgedWith: options });
-  return { ...outcome, events, validity: checked.summary.validity, failures: failuresIn(checked) };
+  return { ...(await fuzz(options, pool, NEVER_ABORTED)), trials };
 }
 
 test("a registered workload passes a correct node", async () => {
-  expect(await run(OPTIONS, false)).toMatchObject({ validity: true, failures: [] });
+  const result = await run(false);
+  expect([result.summary.validity, failuresIn(result)]).toEqual([true, []]);
 });
 
 test("a registered workload classifies its own failure", async () => {
-  expect(await run(OPTIONS, true)).toMatchObject({
-    validity: false,
-    failures: [{ kind: "safety", type: "reissued", text: "ticket 1 was issued twice" }],
-  });
+  const result = await run(true);
+  expect(result.summary.validity).toBe(false);
+  expect(failuresIn(result)).toMatchObject([
+    { kind: "safety", type: "reissued", text: "ticket 1 was issued twice" },
+  ]);
 });
 
-test("the fuzzer scripts only a registered workload's own requests, and they find the bug", async () => {
-  const space = makeSearchSpace({ ...OPTIONS, availability: undefined }, new Set(), undefined);
-  const runs = Array.from({ length: 12 }, (_, index) => generateRun(space, index));
-  const bodies = runs.flatMap(({ scenario }) =>
-    scenario.map((step) => JSON.stringify("body" in step ? step.body : step)),
+test("the fuzzer scripts only a registered workload's own requests, and passes a correct node", async () => {
+  const { trials, coverage, conclusion, undecided } = await runFuzzer(false);
+  const bodies = trials.flatMap(({ spec }) =>
+    spec.scenario.map((step) => JSON.stringify("body" in step ? step.body : step)),
   );
   expect(new Set(bodies)).toEqual(
     new Set(['{"type":"poll","key":"red"}', '{"type":"poll","key":"blue"}']),
   );
-  const found: unknown[] = [];
-  for (const options of runs) {
-    expect((await run(options, false)).failures).toEqual([]);
-    found.push(...(await run(options, true)).failures.map(({ type }) => type));
-  }
-  expect(found).toContain("reissued");
+  expect(trials.flatMap((trial) => failuresIn(trial))).toEqual([]);
+  expect([coverage.runCount, conclusion, undecided]).toEqual([12, undefined, undefined]);
+});
+
+test("the fuzzer finds, confirms and shrinks a registered workload's failure", async () => {
+  const { conclusion } = await runFuzzer(true);
+  expect(conclusion?.finding).toMatchObject({ status: "confirmed", failure: { type: "reissued" } });
+  expect(conclusion?.shrunk?.paragraphs[0]).toMatch(MINIMAL_TIMELINE);
 });
 
 test("the shrinker reduces a registered workload's run, and shows its requests and results", async () => {
-  const { history, failures } = await run(OPTIONS, true);
-  const { signal } = new AbortController();
-  const minimal = await findMinimal({
-    recorded: planFromHistory(history, OPTIONS),
-    failures,
-    isVirtual: () => true,
-    concurrency: () => 1,
-    startDeadline: signal,
-    reduceDeadline: signal,
-    signal,
-    async attempt(plan) {
-      const result = await run({ ...OPTIONS, ...toTestOptions(plan) }, true);
-      return { plan, run: result, failures: result.failures, isRejected: !result.validity };
-    },
-  });
-  if (typeof minimal === "string") throw new Error(minimal);
-  const { plan, run: shown } = minimal.shown;
-  const timeline = formatTimeline({ ...shown, plan, exchanges: findExchanges(shown.events) });
-  expect(timeline).toMatch(/^ +0 ms {2}n\d {2}poll (\w+) → 1\n +0 ms {2}n\d {2}poll \1 → 1$/u);
+  const result = await run(true);
+  await using pool = inProcessPool(() => toyNode({ hasBug: true }));
+  const options = { pool, seconds: 600, signal: NEVER_ABORTED, progress() {} };
+  const shrunk = await shrink({ ...result, failures: failuresIn(result) }, options);
+  if (!("plan" in shrunk)) throw new Error(shrunk.text);
+  expect(shrunk.title).toBe("reissued ticket");
+  expect(shrunk.paragraphs[0]).toMatch(MINIMAL_TIMELINE);
 });
 
 test("a name can be registered again only for the same workload", () => {

@@ -8,7 +8,7 @@ import {
   type TestOptions,
 } from "../../../src/tester/workloads/test-options.ts";
 import { toEdnLine } from "../../../src/tester/history/history.ts";
-import { runVirtual } from "../../../src/tester/virtual.ts";
+import { runVirtual } from "../../support/runs.ts";
 import { RpcError } from "../../../src/node/errors.ts";
 import { type NodeProgram, type Host } from "../../../src/node/host.ts";
 import { type Message } from "../../../src/node/message.ts";

@@ -7,7 +7,7 @@ import {
 } from "../../../../src/tester/workloads/test-options.ts";
 import { getElements } from "../../../../src/tester/checkers/sets/set-full.ts";
 import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
-import { runVirtual } from "../../../../src/tester/virtual.ts";
+import { runVirtual } from "../../../support/runs.ts";
 import { strategyNode } from "../../node-programs.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 

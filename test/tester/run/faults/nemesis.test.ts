@@ -7,7 +7,7 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
-import { runVirtual } from "../../../../src/tester/virtual.ts";
+import { runVirtual } from "../../../support/runs.ts";
 import { strategyNode, interceptAll, interceptRequests } from "../../node-programs.ts";
 
 /** Runs a virtual test and returns the nemesis entries of its history. */

@@ -8,11 +8,11 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../../src/tester/run/run-test.ts";
+import { type Outcome } from "../../../../src/tester/run/outcome.ts";
 import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
 import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
 import { inferConcurrency } from "../../../../src/tester/history/calls.ts";
-import { runVirtual } from "../../../../src/tester/virtual.ts";
+import { runVirtual } from "../../../support/runs.ts";
 import { type StrategyName } from "../../../../src/broadcast/strategies/index.ts";
 import { strategyNode, interceptRequests } from "../../node-programs.ts";
 

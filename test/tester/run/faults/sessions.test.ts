@@ -9,7 +9,7 @@ import { makeNode as makeLog } from "../../../../src/examples/log.ts";
 import { pairCalls, type Call } from "../../../../src/tester/history/calls.ts";
 import { toJson, type Json } from "../../../../src/tester/history/edn.ts";
 import { formatScenario, parseScenario } from "../../../../src/tester/run/faults/scenario.ts";
-import { runVirtual } from "../../../../src/tester/virtual.ts";
+import { runVirtual } from "../../../support/runs.ts";
 import { completeOptions } from "../../../../src/tester/workloads/test-options.ts";
 
 const NODES = ["n0", "n1"];

@@ -1,0 +1,27 @@
+/** Bundles the playground. Like the functions in ../view/bundle.ts, this one is a Bun macro. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { STRATEGIES } from "../broadcast/strategies/index.ts";
+import { bundleScript, bundleStyles, type Bundle } from "../view/bundle.ts";
+
+interface PlayBundle extends Bundle {
+  readonly worker: string;
+  /** Source code of each strategy by name, for display. */
+  readonly code: Readonly<Record<string, string>>;
+}
+
+export function playBundle(): PlayBundle {
+  return {
+    code: Object.fromEntries(
+      Object.keys(STRATEGIES).map((name) => [name, readStrategySource(name)]),
+    ),
+    script: bundleScript(join(import.meta.dir, "page/app.ts"), "--minify"),
+    worker: bundleScript(join(import.meta.dir, "page/worker.ts"), "--minify"),
+    style: bundleStyles("page/style.css", join(import.meta.dir, "page/play.css")),
+  };
+}
+
+function readStrategySource(strategy: string): string {
+  return readFileSync(join(import.meta.dir, `../broadcast/strategies/${strategy}.ts`), "utf8");
+}

@@ -1,0 +1,331 @@
+/**
+ * The main loop of `eddy fuzz`. It submits generated runs to a pool until a failure is confirmed or
+ * time is up. The pool executes the runs in parallel. A run that fails is a suspect. Confirming a
+ * suspect means rerunning it to see whether the failure recurs (see confirm.ts). A failure that
+ * turns out to be worth reporting is a finding.
+ */
+
+import { type Pool, type Trial } from "../pool/pool.ts";
+import { type FailureKind } from "../workloads/failure.ts";
+import { minDurationMs } from "../shrink/plan.ts";
+import { type RunSpec } from "../spec.ts";
+import { confirm, type Finding, type Suspect } from "./confirm.ts";
+import { Coverage } from "./coverage.ts";
+import { generateRun } from "./generate.ts";
+import { type FuzzOptions } from "./space.ts";
+import { dependsOnSpeed, suspectsIn, withLongRecovery } from "./suspects.ts";
+
+/** The extra time allowed for confirming and shrinking after the time budget is spent. */
+export const FOLLOW_UP_MS = 60_000;
+
+/**
+ * The first `MIN_RUNS` runs are submitted even if they are too long for the time budget. The search
+ * continues past the budget until at least one run has finished.
+ */
+const MIN_RUNS = 4;
+
+/**
+ * Virtual time hides data races, because threads are switched only at system calls. One in every
+ * `REAL_TIME_PERIOD` runs is therefore a side run, which uses real time while the rest of the
+ * search uses virtual time.
+ */
+const REAL_TIME_PERIOD = 4;
+
+/** The maximum number of concurrent side runs, per virtual-time worker. */
+const REAL_TIME_RUNS_PER_WORKER = 4;
+
+/**
+ * The number of runs to keep in the pool's queue, per virtual-time worker. The queue tells the pool
+ * how many runs it could execute at once in real time. The pool needs that number to estimate
+ * whether real time would be faster than virtual time.
+ */
+const QUEUED_RUNS_PER_WORKER = 3;
+
+/** The search ends early if this many runs in a row are too long for the time that is left. */
+const MAX_SKIPPED_RUNS = 200;
+
+/**
+ * Confirming a suspect stops the other runs, which wastes a lot of work if they use real time.
+ * Before it confirms a suspect from a real-time run, the search therefore waits for up to this
+ * long, so that runs that are nearly done can finish.
+ */
+const MAX_GATHER_MS = 3000;
+
+/** Up to this many suspects are rerun together, because any one of them might not fail again. */
+const BATCH_SIZE = 3;
+
+/** When suspects are ranked by cost, each history entry counts as this much extra run time. */
+const COST_PER_ENTRY_MS = 50;
+
+export interface SearchObserver {
+  /** Called for each generated run that finishes. */
+  onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
+}
+
+/** A finding with a higher rank is more serious. */
+const STATUS_RANKS: Readonly<Record<Finding["status"], number>> = {
+  slow: 1,
+  "seen-once": 2,
+  confirmed: 3,
+};
+
+export class Search {
+  readonly coverage: Coverage = new Coverage();
+  realTimeRunCount = 0;
+  /** The most serious finding so far. */
+  finding: Finding | undefined;
+  /** The first failure that was rerun without being either confirmed or dismissed. */
+  inconclusive: Suspect | undefined;
+
+  readonly #options: FuzzOptions;
+  readonly #pool: Pool;
+  readonly #observer: SearchObserver;
+  readonly #deadlineMs: number;
+  /** Aborted when the time budget is spent. It stops generated runs, but not confirmation. */
+  readonly #budget = new AbortController();
+  /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
+  readonly #end = new AbortController();
+  /** Resolves when no task is left. A task executes one run and investigates any failure. */
+  readonly #idle = Promise.withResolvers<void>();
+  /**
+   * The suspects that are being confirmed, by kind. An entry remains if the search ends before
+   * confirmation is complete.
+   */
+  readonly #batches = new Map<FailureKind, readonly Suspect[]>();
+  /** The suspects that are waiting to be confirmed, by kind. Only the cheapest few are kept. */
+  readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
+  /**
+   * The kinds of failure for which the search has already stopped the other runs, only to find that
+   * it could not confirm the failure. The next suspect of such a kind is first rerun alongside the
+   * other runs. Those runs are stopped only if that rerun fails too.
+   */
+  readonly #falseAlarms = new Set<FailureKind>();
+  #isTimeUp = false;
+  #taskCount = 0;
+  #nextIndex = 0;
+  #queuedCount = 0;
+  #sideRunCount = 0;
+  /** The number of consecutive runs that were skipped as too long for the time that was left. */
+  #skippedCount = 0;
+
+  constructor(options: FuzzOptions, pool: Pool, observer: SearchObserver = {}) {
+    this.#options = options;
+    this.#pool = pool;
+    this.#observer = observer;
+    this.#deadlineMs = performance.now() + options.seconds * 1000;
+  }
+
+  /** The suspects that are being confirmed or are waiting to be. */
+  get pending(): readonly Suspect[] {
+    return [...this.#batches.values(), ...this.#backlog.values()].flat();
+  }
+
+  /** Resolves when the search is over and its runs have stopped. Rejects if the harness fails. */
+  async run(signal: AbortSignal): Promise<void> {
+    const budgetMs = this.#deadlineMs - performance.now();
+    const end = (): void => this.#stop();
+    using cleanup = new DisposableStack();
+    cleanup.defer(end);
+    cleanup.adopt(
+      setTimeout(() => {
+        this.#isTimeUp = true;
+        this.#enforceBudget();
+      }, budgetMs),
+      clearTimeout,
+    );
+    cleanup.adopt(setTimeout(end, budgetMs + FOLLOW_UP_MS - WIND_DOWN_MS), clearTimeout);
+    signal.addEventListener("abort", end);
+    cleanup.defer(() => signal.removeEventListener("abort", end));
+    if (signal.aborted) return;
+    this.#fill();
+    await this.#idle.promise;
+  }
+
+  #stop(): void {
+    this.#end.abort();
+    this.#budget.abort();
+  }
+
+  #enforceBudget(): void {
+    if (this.#isTimeUp && this.coverage.runCount > 0) this.#budget.abort();
+  }
+
+  #spawn(task: Promise<void>): void {
+    this.#taskCount++;
+    void task.catch(this.#idle.reject).finally(() => {
+      this.#taskCount--;
+      this.#fill();
+      if (this.#taskCount === 0) this.#idle.resolve();
+    });
+  }
+
+  /** Submits generated runs until a few are waiting in the pool's queue. */
+  #fill(): void {
+    const isVirtual = this.#pool.clock === "virtual";
+    const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.concurrency : 1;
+    while (this.#queuedCount < maxQueued && this.#hasMoreRuns()) {
+      const index = this.#nextIndex++;
+      const isSideRun = isVirtual && this.#hasRoomForSideRun(index);
+      const isRealTime = !isVirtual || isSideRun;
+      const generated = generateRun(this.#options.space, index);
+      // Once the node is known to converge slowly, give every run a long recovery period, so that
+      // the search finds only worse failures.
+      const hadLongRecovery = this.finding?.status === "slow";
+      const spec = hadLongRecovery ? withLongRecovery(generated, !isRealTime) : generated;
+      const fits = index < MIN_RUNS || performance.now() + minDurationMs(spec) < this.#deadlineMs;
+      if (!isVirtual && !fits) {
+        this.#skippedCount++;
+        continue;
+      }
+      this.#skippedCount = 0;
+      this.#spawn(this.#try(index, spec, isSideRun && fits, hadLongRecovery));
+    }
+  }
+
+  #hasMoreRuns(): boolean {
+    const isExhausted =
+      this.#nextIndex >= this.#options.maxRuns || this.#skippedCount >= MAX_SKIPPED_RUNS;
+    return !isExhausted && !this.#isTimeUp && !this.#end.signal.aborted;
+  }
+
+  #hasRoomForSideRun(index: number): boolean {
+    const { hasRealTime, concurrency } = this.#pool;
+    // Side runs are limited to half of --jobs, because they are slow. In the time that one side run
+    // occupies a job slot, many virtual-time runs could have finished in that slot.
+    const limit = Math.min(
+      REAL_TIME_RUNS_PER_WORKER * concurrency,
+      Math.floor((this.#options.jobs ?? Infinity) / 2),
+    );
+    const isDue = index >= MIN_RUNS && index % REAL_TIME_PERIOD === 0;
+    return hasRealTime && isDue && this.#sideRunCount < limit;
+  }
+
+  /** Executes one generated run, and investigates its failure if it has one. */
+  async #try(
+    index: number,
+    spec: RunSpec,
+    isSideRun: boolean,
+    hadLongRecovery: boolean,
+  ): Promise<void> {
+    let isQueued = !isSideRun;
+    const leaveQueue = (): void => {
+      if (isQueued) this.#queuedCount--;
+      isQueued = false;
+      this.#fill();
+    };
+    if (isSideRun) this.#sideRunCount++;
+    else this.#queuedCount++;
+    const { signal } = this.#budget;
+    const options = { isRealTime: isSideRun, onStart: leaveQueue };
+    const trial = await this.#pool.run(spec, signal, options);
+    if (isSideRun) this.#sideRunCount--;
+    if (trial === undefined) return;
+
+    this.coverage.record(trial);
+    this.#enforceBudget();
+    if (trial.spec.clock === "real") this.realTimeRunCount++;
+    const runNumber = index + 1;
+    const [failure] = suspectsIn(trial, this.#options.space.base);
+    const suspect = failure && { runNumber, spec, trial, failure, hadLongRecovery };
+    this.#observer.onTrial?.(runNumber, trial, suspect);
+    if (suspect !== undefined) await this.#investigate(suspect);
+  }
+
+  /**
+   * Adds a suspect to the backlog, and confirms the backlog in batches. For each kind of failure,
+   * only one batch is confirmed at a time.
+   */
+  async #investigate(suspect: Suspect): Promise<void> {
+    const { kind } = suspect.failure;
+    const { signal } = this.#end;
+    if (signal.aborted) return;
+    const waiting = [...(this.#backlog.get(kind) ?? []), suspect];
+    this.#backlog.set(
+      kind,
+      waiting.toSorted((a, b) => confirmationCost(a) - confirmationCost(b)).slice(0, BATCH_SIZE),
+    );
+    if (this.#batches.has(kind)) return;
+
+    this.#batches.set(kind, []);
+    if (suspect.trial.spec.clock === "real") {
+      const delayMs = Math.min(MAX_GATHER_MS, minDurationMs(suspect.spec) / 4);
+      await sleepUnlessAborted(delayMs, signal);
+    }
+    do {
+      const batch = this.#takeBatch(kind);
+      this.#batches.set(kind, batch);
+      await Promise.all(batch.map((next) => this.#confirm(next)));
+      if (signal.aborted) return;
+    } while (this.#backlog.has(kind) && this.#shouldKeepConfirming());
+    this.#batches.delete(kind);
+  }
+
+  /**
+   * Removes the next batch from the backlog. If any suspect's failure depends on speed, the batch
+   * has only one suspect, because concurrent reruns could slow each other down enough to cause that
+   * failure.
+   */
+  #takeBatch(kind: FailureKind): readonly Suspect[] {
+    const waiting = this.#backlog.get(kind) ?? [];
+    const size = waiting.some(({ failure }) => dependsOnSpeed(failure)) ? 1 : waiting.length;
+    if (size < waiting.length) this.#backlog.set(kind, waiting.slice(size));
+    else this.#backlog.delete(kind);
+    return waiting.slice(0, size);
+  }
+
+  /**
+   * False once the budget is spent and there is a finding. The remaining time is then reserved for
+   * shrinking.
+   */
+  #shouldKeepConfirming(): boolean {
+    return !this.#budget.signal.aborted || this.finding === undefined;
+  }
+
+  async #confirm(suspect: Suspect): Promise<void> {
+    const { kind } = suspect.failure;
+    const { signal } = this.#end;
+    const context = { options: this.#options, pool: this.#pool, signal };
+    const confirmation = await confirm(suspect, context, this.#falseAlarms.has(kind));
+    if (confirmation === "inconclusive") this.inconclusive ??= suspect;
+    const finding = typeof confirmation === "string" ? undefined : confirmation;
+    if (finding !== undefined && statusRank(finding) > statusRank(this.finding))
+      this.finding = finding;
+    if (finding?.status === "confirmed") this.#stop();
+    else if (finding?.status === "slow" || !canStopOthersAgain(suspect))
+      this.#falseAlarms.add(kind);
+  }
+}
+
+/** The last part of `FOLLOW_UP_MS`, which is reserved for stopping runs and storing the finding. */
+export const WIND_DOWN_MS = 3000;
+
+function sleepUnlessAborted(delayMs: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", finish);
+      resolve();
+    };
+    const timer = setTimeout(finish, delayMs);
+    signal.addEventListener("abort", finish);
+  });
+}
+
+function statusRank(finding: Finding | undefined): number {
+  return finding === undefined ? 0 : STATUS_RANKS[finding.status];
+}
+
+/** The cost is low for a short run with few operations, which is quick to confirm and to shrink. */
+function confirmationCost({ trial }: Suspect): number {
+  return trial.outcome.durationMs + COST_PER_ENTRY_MS * trial.outcome.history.length;
+}
+
+/**
+ * True if the next failure of this kind is allowed to stop the other runs straight away, even
+ * though this failure was not confirmed. If a wrong result ("safety") or a missing value does not
+ * recur, its cause is probably a rare race rather than an overloaded machine. Stopping the other
+ * runs to confirm the next occurrence is therefore still worthwhile.
+ */
+function canStopOthersAgain({ failure }: Suspect): boolean {
+  return failure.kind === "safety" || failure.kind === "missing";
+}

@@ -1,0 +1,7 @@
+import { type Launch } from "../../src/tester/clusters/process/command.ts";
+import { type ProcessOptions } from "../../src/tester/run/nodes/process-options.ts";
+
+/** Starts every node with exactly these options, whatever the run's directory is. */
+export function fixedLaunch(options: ProcessOptions): Launch {
+  return { prepare: () => options };
+}

@@ -1,0 +1,9 @@
+import { parseTestArgs } from "../../src/cli/test/command.ts";
+import { type RunSpec } from "../../src/tester/spec.ts";
+
+/** Parses the options of `eddy test`, given as a list or as one space-separated string. */
+export function parseSpec(args: string | readonly string[]): RunSpec {
+  const command = parseTestArgs(typeof args === "string" ? args.split(" ") : args);
+  if (command === undefined) throw new Error("Unexpected --help");
+  return command.spec;
+}
