@@ -107,7 +107,8 @@ export function openCommand(target: string | URL, platform: string): string[] {
 export function openInBrowser(target: string | URL): void {
   const command = openCommand(target, process.platform);
   try {
-    Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).unref();
+    // In its own process group, the browser is out of reach of Ctrl+C.
+    Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"], detached: true }).unref();
   } catch (error) {
     const reason = getErrorCode(error) === "ENOENT" ? `${command[0]} is not installed` : error;
     printErr(`Cannot open ${target}: ${reason}`);
