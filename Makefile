@@ -75,7 +75,7 @@ soak: node_modules/.installed ## run the slow and randomised tests on all cores 
 	$(BUN) test/soak.ts
 
 dist: node_modules/.installed ## build release archives and npm packages in dist/
-	$(BUN) src/release/dist.ts
+	$(BUN) src/packaging/dist.ts
 
 install: dist/eddy ## copy the executable to PREFIX/bin (default /usr/local/bin)
 	install -d "$(BIN)"
@@ -89,7 +89,7 @@ clean: ## remove build output, stored runs and fetched dependencies
 
 dist/eddy: $(SOURCES) node_modules/.installed
 	$(BUN) run compile
-	@$(BUN) src/release/mach-o.ts $@
+	@$(BUN) src/packaging/mach-o.ts $@
 	@rm -f dist/*.map && touch $@
 
 dist/play.html: dist/eddy

@@ -20,14 +20,14 @@
  * `MemoryHost` and `simulate` both require Bun. See src/node/README.md for complete examples.
  */
 
-export { type NodeFactory } from "./tester/run/nodes/in-process.ts";
-export { simulate, type SimulationResult } from "./tester/simulate.ts";
-export { DEFAULT_OPTIONS, nodeNames, type TestOptions } from "./tester/workloads/test-options.ts";
+export { type NodeFactory } from "./harness/clusters/in-process/cluster.ts";
+export { simulate, type SimulationResult } from "./harness/simulate.ts";
+export { DEFAULT_OPTIONS, nodeNames, type TestOptions } from "./harness/workloads/test-options.ts";
 export { MemoryHost } from "./testing/memory-host.ts";
 
 // Aliases, kept for compatibility with earlier releases.
-export { type NodeFactory as MakeGuest } from "./tester/run/nodes/in-process.ts";
-export { type SimulationResult as Figures } from "./tester/simulate.ts";
+export { type NodeFactory as MakeGuest } from "./harness/clusters/in-process/cluster.ts";
+export { type SimulationResult as Figures } from "./harness/simulate.ts";
 
 // eddy's sources use these methods, but TypeScript 5.9 has no types for them. A project that
 // imports this module also type-checks eddy's sources, and would get errors without these

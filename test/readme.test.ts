@@ -5,14 +5,14 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { dirname, join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../package.json";
-import { parseTestArgs } from "../src/cli/test/command.ts";
+import { parseTestArgs } from "../src/cli/spec/parse.ts";
 import { LIBRARY } from "../src/cli/library.ts";
-import { loadProgram } from "../src/tester/clusters/in-process/library/program.ts";
+import { loadProgram } from "../src/harness/clusters/in-process/library/program.ts";
 import { wrap } from "../src/cli/text.ts";
-import { tarGz } from "../src/release/archive.ts";
-import { CHALLENGES } from "../src/tester/verdict/challenge.ts";
+import { tarGz } from "../src/packaging/archive.ts";
+import { CHALLENGES } from "../src/harness/verdict/challenge.ts";
 import { runVirtual } from "./support/runs.ts";
-import { completeOptions } from "../src/tester/workloads/test-options.ts";
+import { completeOptions } from "../src/harness/workloads/test-options.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
 import { executable } from "./support/executable.ts";
 import { emptyDirectory } from "./support/directory.ts";
@@ -98,7 +98,7 @@ test("the library manual's echo node runs as a process and on a MemoryHost", asy
 });
 
 describe("the tutorial", () => {
-  const page = "src/tester/docs/tutorial.md";
+  const page = "src/harness/docs/tutorial.md";
 
   test("quotes the starter node accurately, and gives a fix that lets the node survive a partition", async () => {
     const [excerpt = "", fix = ""] = codeBlocks(page, "js");
@@ -135,7 +135,7 @@ test("the README quotes the output of `eddy fuzz` accurately, apart from the num
 
 describe("the harness manual", () => {
   test("lists every challenge", () => {
-    const page = read("src/tester/docs/running-tests.md");
+    const page = read("src/harness/docs/running-tests.md");
     const firstCells = page.match(/^\| `\d[^|]*/gm) ?? [];
     const names = firstCells.flatMap((cell) => cell.match(/\w+/g));
     expect(names).toEqual(CHALLENGES.map(({ name }) => name));
@@ -148,11 +148,11 @@ describe("the harness manual", () => {
     // The harness waits 5 s for a valid reply. In virtual time, that wait is instant.
     const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
     const errors = violations.map((violation) => `${wrap(violation.message)}\n`);
-    expect(errors).toEqual(codeBlocks("src/tester/docs/broken-nodes.md"));
+    expect(errors).toEqual(codeBlocks("src/harness/docs/broken-nodes.md"));
   });
 
   test("has a CI workflow that runs three challenges and uploads their reports", () => {
-    const [yaml = ""] = codeBlocks("src/tester/docs/ci.md", "yaml");
+    const [yaml = ""] = codeBlocks("src/harness/docs/ci.md", "yaml");
     const { env, jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(yaml)));
     const steps = Object.values(jobs).flatMap((job) => job.steps);
     const name = `eddy-${packageJson.version}-linux-x64`;

@@ -1,19 +1,19 @@
 /** `eddy check FILE`: checks a history recorded by Maelstrom or by `eddy test`. */
 
-import { printable } from "../tester/history/text.ts";
-import { describeException } from "../tester/run/logged-exceptions.ts";
-import { CHALLENGES } from "../tester/verdict/challenge.ts";
-import { type AvailabilityGoal } from "../tester/verdict/stats.ts";
-import { WORKLOAD_NAMES, type WorkloadName } from "../tester/workloads/index.ts";
-import { BrokenInput, checkFile, type CheckedFile } from "../tester/store/check.ts";
-import { formatResults } from "../tester/store/results.ts";
-import { type ProgressCallback } from "../tester/store/text-file.ts";
-import { describeFailure } from "../tester/errors.ts";
+import { printable } from "../harness/history/text.ts";
+import { describeException } from "../harness/run/logged-exceptions.ts";
+import { CHALLENGES } from "../harness/verdict/challenge.ts";
+import { type AvailabilityGoal } from "../harness/verdict/stats.ts";
+import { WORKLOAD_NAMES, type WorkloadName } from "../harness/workloads/index.ts";
+import { BrokenInput, checkFile, type CheckedFile } from "../harness/store/check.ts";
+import { formatResults } from "../harness/store/results.ts";
+import { type ProgressCallback } from "../harness/store/text-file.ts";
+import { describeFailure } from "../harness/errors.ts";
 import { reportFailure, makeCommand, type Command } from "./command.ts";
 import { ExitCode, exitCodeFor } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
 import { canRedraw, stderr, stdout, redraw, printOut, type Stream } from "./terminal.ts";
-import { AVAILABILITY_HELP, availability, consistencyModels } from "./test/options.ts";
+import { AVAILABILITY_HELP, availability, consistencyModels } from "./spec/options.ts";
 import { NODE_EXITED, formatSummary, wrap } from "./text.ts";
 import { integer, oneOf, UsageError } from "./option-values.ts";
 

@@ -1,7 +1,7 @@
 /** Plumbing shared by all commands: option parsing, `--help` and error reporting. */
 
-import { describeFailure } from "../tester/errors.ts";
-import { SpecError } from "../tester/spec.ts";
+import { describeFailure } from "../harness/errors.ts";
+import { SpecError } from "../harness/spec.ts";
 import { ExitCode } from "./exit.ts";
 import { parseOptions, type Option } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";

@@ -2,8 +2,8 @@
  * `eddy compare`: benchmarks every strategy with the settings of Maelstrom's broadcast tutorial.
  */
 
-import { simulate, type SimulationResult } from "../tester/simulate.ts";
-import { completeOptions, nodeNames, type TestOptions } from "../tester/workloads/test-options.ts";
+import { simulate, type SimulationResult } from "../harness/simulate.ts";
+import { completeOptions, nodeNames, type TestOptions } from "../harness/workloads/test-options.ts";
 import { makeNode } from "../broadcast/make-node.ts";
 import { STRATEGY_NAMES, type StrategyName } from "../broadcast/strategies/index.ts";
 import { makeCommand, type Command } from "./command.ts";

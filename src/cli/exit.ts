@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { constants } from "node:os";
-import { type Validity } from "../tester/checkers/validity.ts";
+import { type Validity } from "../harness/checkers/validity.ts";
 
 /**
  * The exit codes of eddy's commands. A command that is interrupted by a signal exits with 128 plus

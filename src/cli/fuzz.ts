@@ -4,17 +4,17 @@
  */
 
 import { join } from "node:path";
-import { fuzz, type FuzzResult } from "../tester/fuzz/fuzz.ts";
-import { openPool, type Trial } from "../tester/pool/pool.ts";
+import { fuzz, type FuzzResult } from "../harness/fuzz/fuzz.ts";
+import { openPool, type Trial } from "../harness/pool/pool.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
 import { describeTrial, fuzzExitCode, printResult, toJson } from "./fuzz/output.ts";
 import { formatOptions } from "./options.ts";
-import { storeTrial } from "./store.ts";
+import { storeTrial } from "./run/store.ts";
 import { openInBrowser, printErr, printOut, redraw, stderr, stdout } from "./terminal.ts";
-import { rejectUnservedWorkload } from "./test/examples.ts";
-import { type StoreOptions } from "./test/settings.ts";
+import { rejectUnservedWorkload } from "./spec/examples.ts";
+import { type StoreOptions } from "./spec/settings.ts";
 import { wrap } from "./text.ts";
 
 const HELP = `usage: eddy fuzz [options] [-- node arguments]

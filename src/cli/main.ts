@@ -1,7 +1,7 @@
 /** Command-line entry point: dispatches to a command. Without a command, runs the built-in node. */
 
 import { description } from "../../package.json";
-import { isScriptPath } from "../tester/clusters/in-process/library/scripts.ts";
+import { isScriptPath } from "../harness/clusters/in-process/library/scripts.ts";
 import { type Command } from "./command.ts";
 import { ExitCode, runInWorker } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";

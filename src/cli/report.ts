@@ -2,12 +2,12 @@
 
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type CheckedRun } from "../tester/verdict/checked-run.ts";
-import { NO_OBSERVATIONS, toRunRecord } from "../tester/verdict/run-record.ts";
+import { type CheckedRun } from "../harness/verdict/checked-run.ts";
+import { NO_OBSERVATIONS, toRunRecord } from "../harness/verdict/run-record.ts";
 import { getErrorMessage } from "../node/errors.ts";
-import { checkFile } from "../tester/store/check.ts";
-import { writeHistory } from "../tester/store/run-writer.ts";
-import { findFile, readUtf8, replaceText } from "../tester/store/text-file.ts";
+import { checkFile } from "../harness/store/check.ts";
+import { writeHistory } from "../harness/store/run-writer.ts";
+import { findFile, readUtf8, replaceText } from "../harness/store/text-file.ts";
 import {
   truncateJournal,
   countSendAndRecvEvents,

@@ -1,7 +1,7 @@
 /** Formats command lines that invoke this executable, to be shown to the user. */
 
 import { basename, relative, resolve } from "node:path";
-import { shellQuote } from "../tester/history/text.ts";
+import { shellQuote } from "../harness/history/text.ts";
 
 /** Formats an eddy invocation that can be pasted into a shell. */
 export function formatCommandLine(args: readonly string[]): string {

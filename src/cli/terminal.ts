@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { styleText } from "node:util";
 import { getErrorCode } from "../node/errors.ts";
 import { makeOutput } from "../node/stdio/output.ts";
-import { printable } from "../tester/history/text.ts";
+import { printable } from "../harness/history/text.ts";
 import { ExitCode } from "./exit.ts";
 import { type Paint } from "./text.ts";
 import { isatty } from "./tty.ts";

@@ -1,18 +1,18 @@
 /** `eddy test`: runs a Maelstrom test against any node, in real or virtual time. */
 
-import { toArgs } from "../tester/args.ts";
-import { openBackend } from "../tester/backends.ts";
-import { completeSpec } from "../tester/spec.ts";
-import { CHALLENGES } from "../tester/verdict/challenge.ts";
+import { toArgs } from "../harness/args.ts";
+import { openBackend } from "../harness/backends.ts";
+import { completeSpec } from "../harness/spec.ts";
+import { CHALLENGES } from "../harness/verdict/challenge.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { LIBRARY } from "./library.ts";
 import { formatOptions } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
-import { parseTestArgs } from "./test/command.ts";
-import { rejectUnservedWorkload } from "./test/examples.ts";
-import { COMMON_OPTIONS, SECTIONS } from "./test/options.ts";
-import { runNthTest } from "./test/run.ts";
+import { parseTestArgs } from "./spec/parse.ts";
+import { rejectUnservedWorkload } from "./spec/examples.ts";
+import { COMMON_OPTIONS, SECTIONS } from "./spec/options.ts";
+import { runNthTest } from "./run/one-test.ts";
 import { formatTable } from "./text.ts";
 
 const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, limits }) => {

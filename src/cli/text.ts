@@ -1,6 +1,6 @@
 /** Text layout for an 80-column terminal: wrapping, two-column tables and the run summary. */
 
-import { type Summary } from "../tester/verdict/summary.ts";
+import { type Summary } from "../harness/verdict/summary.ts";
 
 const COLUMNS = 80;
 

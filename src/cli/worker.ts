@@ -1,6 +1,6 @@
 /** The hidden subcommand `search-worker`, which a pool starts for its runs in virtual time. */
 
-import { runWorker } from "../tester/pool/worker.ts";
+import { runWorker } from "../harness/pool/worker.ts";
 import { type Command } from "./command.ts";
 import { ExitCode } from "./exit.ts";
 import { LIBRARY } from "./library.ts";

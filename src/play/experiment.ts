@@ -7,18 +7,18 @@
  */
 
 import { STRATEGIES, STRATEGY_NAMES, type StrategyName } from "../broadcast/strategies/index.ts";
-import { FAULTS, type FaultName } from "../tester/run/faults/kinds.ts";
-import { type Scenario } from "../tester/run/faults/scenario.ts";
-import { LATENCY_DISTRIBUTIONS, type LatencyDistribution } from "../tester/run/network.ts";
-import { TOPOLOGIES, type TopologyName } from "../tester/run/options.ts";
+import { FAULTS, type FaultName } from "../harness/run/faults/kinds.ts";
+import { type Scenario } from "../harness/run/faults/scenario.ts";
+import { LATENCY_DISTRIBUTIONS, type LatencyDistribution } from "../harness/run/network.ts";
+import { TOPOLOGIES, type TopologyName } from "../harness/run/options.ts";
 import {
   builtInNode,
   completeSpec,
   DEFAULT_SPEC,
   type BuiltInNode,
   type RunSpec,
-} from "../tester/spec.ts";
-import { nodeNames } from "../tester/workloads/test-options.ts";
+} from "../harness/spec.ts";
+import { nodeNames } from "../harness/workloads/test-options.ts";
 
 export interface Experiment extends Settings {
   /** Scripted faults and requests, each at a given time. */

@@ -3,11 +3,11 @@
  * server.
  */
 
-import { parseScenario, type Scenario } from "../tester/run/faults/scenario.ts";
-import { type RunRecord } from "../tester/verdict/run-record.ts";
-import { type FailureKind } from "../tester/workloads/failure.ts";
-import { getWorkload, type WorkloadName } from "../tester/workloads/index.ts";
-import { type ClockKind } from "../tester/spec.ts";
+import { parseScenario, type Scenario } from "../harness/run/faults/scenario.ts";
+import { type RunRecord } from "../harness/verdict/run-record.ts";
+import { type FailureKind } from "../harness/workloads/failure.ts";
+import { getWorkload, type WorkloadName } from "../harness/workloads/index.ts";
+import { type ClockKind } from "../harness/spec.ts";
 import { type Run } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 

@@ -4,8 +4,8 @@
  * corrects that verdict.
  */
 
-import { FULL_RECOVERY_SECONDS } from "../tester/shrink/search.ts";
-import { getWorkload } from "../tester/workloads/index.ts";
+import { FULL_RECOVERY_SECONDS } from "../harness/shrink/search.ts";
+import { getWorkload } from "../harness/workloads/index.ts";
 import { type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";

@@ -1,11 +1,11 @@
 /** Runs an experiment in virtual time and builds the model that the viewer displays. */
 
-import { builtInBackend } from "../tester/clusters/in-process/backend.ts";
-import { execute } from "../tester/execute.ts";
-import { type NetworkObserver } from "../tester/run/network.ts";
-import { makeBodyFilter, toJournalTime } from "../tester/store/journal.ts";
-import { toRunRecord } from "../tester/verdict/run-record.ts";
-import { summaryWithoutVerdict } from "../tester/verdict/summary.ts";
+import { builtInBackend } from "../harness/clusters/in-process/backend.ts";
+import { execute } from "../harness/execute.ts";
+import { type NetworkObserver } from "../harness/run/network.ts";
+import { makeBodyFilter, toJournalTime } from "../harness/store/journal.ts";
+import { toRunRecord } from "../harness/verdict/run-record.ts";
+import { summaryWithoutVerdict } from "../harness/verdict/summary.ts";
 import { makeMessageReader } from "../view/run/messages.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { toSpec, type Experiment } from "./experiment.ts";

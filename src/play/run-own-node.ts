@@ -3,8 +3,8 @@
  * the viewer displays.
  */
 
-import { formatList } from "../tester/history/text.ts";
-import { getWorkload } from "../tester/workloads/index.ts";
+import { formatList } from "../harness/history/text.ts";
+import { getWorkload } from "../harness/workloads/index.ts";
 import { makeJournalReader } from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
@@ -15,7 +15,7 @@ import {
   type OwnRun,
   type ServerUpdate,
 } from "./own-node.ts";
-import { type ClockKind } from "../tester/spec.ts";
+import { type ClockKind } from "../harness/spec.ts";
 import { describeShortRecovery, chooseRecheck } from "./recheck.ts";
 import { formatFragment } from "./url-fragment.ts";
 

@@ -8,7 +8,7 @@ import { countMissing } from "./answers.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 import { type Lesson } from "./lessons.ts";
 import { type Fallback, type OwnNode, type ShownRun, type ShrinkResult } from "./own-node.ts";
-import { type ClockKind } from "../tester/spec.ts";
+import { type ClockKind } from "../harness/spec.ts";
 import { formatFragment, formatPageFragment, parseFragment } from "./url-fragment.ts";
 
 export interface AppState extends Environment {

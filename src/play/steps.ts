@@ -3,7 +3,7 @@
  * partitions.
  */
 
-import { formatStep, type Scenario, type ScenarioAction } from "../tester/run/faults/scenario.ts";
+import { formatStep, type Scenario, type ScenarioAction } from "../harness/run/faults/scenario.ts";
 import { type Message } from "../view/run/messages.ts";
 import { type Point } from "../view/page/map-layout.ts";
 import { type Run } from "../view/run/run.ts";

@@ -8,8 +8,8 @@
  * lenient: it keeps the valid parameters and reports the invalid ones.
  */
 
-import { formatScenario, parseScenario, ScenarioError } from "../tester/run/faults/scenario.ts";
-import { nodeNames } from "../tester/workloads/test-options.ts";
+import { formatScenario, parseScenario, ScenarioError } from "../harness/run/faults/scenario.ts";
+import { nodeNames } from "../harness/workloads/test-options.ts";
 import {
   choice,
   DEFAULT_EXPERIMENT,

@@ -7,7 +7,7 @@
 import { reportBundle } from "./bundle.ts" with { type: "macro" };
 import { pageHtml } from "./html.ts";
 import { truncateJournal, type Journal } from "./run/journal.ts";
-import { type RunRecord } from "../tester/verdict/run-record.ts";
+import { type RunRecord } from "../harness/verdict/run-record.ts";
 
 /**
  * A journal (the record of a run's messages) is truncated at this size, which keeps the report to

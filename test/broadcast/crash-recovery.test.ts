@@ -4,9 +4,9 @@
  */
 
 import { expect, test } from "bun:test";
-import { FAULTS } from "../../src/tester/run/faults/kinds.ts";
-import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { FAULTS } from "../../src/harness/run/faults/kinds.ts";
+import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
 
 const BASE_OPTIONS: Partial<TestOptions> = {

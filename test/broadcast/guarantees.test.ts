@@ -3,8 +3,8 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { type FaultName } from "../../src/tester/run/faults/kinds.ts";
-import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { type FaultName } from "../../src/harness/run/faults/kinds.ts";
+import { completeOptions, nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { CALM } from "../simulator/environment.ts";
 import { runTrial, type Trial } from "../simulator/trial.ts";

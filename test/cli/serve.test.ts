@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { isOwnName, RUNS_PER_PAGE, startStoreServer } from "../../src/cli/serve/server.ts";
-import { listRuns, readRunOverview } from "../../src/tester/store/run-list.ts";
+import { listRuns, readRunOverview } from "../../src/harness/store/run-list.ts";
 import { type FileListing, type RunListing } from "../../src/view/page/listing.ts";
 import { find, unpackReleases } from "../releases/workspace.ts";
 import { accessibilityViolations, hasBrowser, sharedPage } from "../support/browser.ts";

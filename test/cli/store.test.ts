@@ -3,12 +3,12 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { storeTrial } from "../../src/cli/store.ts";
-import { builtInBackend } from "../../src/tester/clusters/in-process/backend.ts";
-import { execute } from "../../src/tester/execute.ts";
-import { combineObservers } from "../../src/tester/run/observer.ts";
-import { SEARCH_LIMITS, startRecording } from "../../src/tester/run/recording.ts";
-import { builtInNode } from "../../src/tester/spec.ts";
+import { storeTrial } from "../../src/cli/run/store.ts";
+import { builtInBackend } from "../../src/harness/clusters/in-process/backend.ts";
+import { execute } from "../../src/harness/execute.ts";
+import { combineObservers } from "../../src/harness/run/observer.ts";
+import { SEARCH_LIMITS, startRecording } from "../../src/harness/run/recording.ts";
+import { builtInNode } from "../../src/harness/spec.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { runEddy } from "../support/process.ts";
 import { parseSpec } from "../support/spec.ts";

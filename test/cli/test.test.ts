@@ -1,4 +1,4 @@
-import { verdictToEdn } from "../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../src/harness/store/results.ts";
 import { afterAll, beforeEach, describe, expect, test } from "bun:test";
 import {
   chmodSync,
@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { relative } from "node:path";
-import { checkFile } from "../../src/tester/store/check.ts";
+import { checkFile } from "../../src/harness/store/check.ts";
 import { formatSummary } from "../../src/cli/text.ts";
 import { exitCodeFor } from "../../src/cli/exit.ts";
-import { prettyEdn, writeEdn } from "../../src/tester/history/edn.ts";
+import { prettyEdn, writeEdn } from "../../src/harness/history/edn.ts";
 import { readHistory } from "../tester/verdict/histories.ts";
 import { executable } from "../support/executable.ts";
 import { SCRIPT, startIn, type Run } from "../support/test-command.ts";

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { Random } from "../../src/tester/run/random.ts";
+import { Random } from "../../src/harness/run/random.ts";
 import { executable } from "../support/executable.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { isRecord } from "../support/json.ts";

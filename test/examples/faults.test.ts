@@ -6,9 +6,9 @@ import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../src/tester/workloads/test-options.ts";
-import { parseModels } from "../../src/tester/checkers/txn/models.ts";
-import { checkHistory, type Verdict } from "../../src/tester/verdict/verdict.ts";
+} from "../../src/harness/workloads/test-options.ts";
+import { parseModels } from "../../src/harness/checkers/txn/models.ts";
+import { checkHistory, type Verdict } from "../../src/harness/verdict/verdict.ts";
 import { runVirtual } from "../support/runs.ts";
 import { makeNode as makeGossipCounter } from "../../src/examples/counter-gossip.ts";
 import { makeNode as makeStoredCounter } from "../../src/examples/counter-seq-kv.ts";

@@ -6,8 +6,8 @@
 import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { tarGz } from "../../src/release/archive.ts";
-import { examples } from "../../src/release/npm.ts";
+import { tarGz } from "../../src/packaging/archive.ts";
+import { examples } from "../../src/packaging/npm.ts";
 import { compileBeforeAll, runBuild } from "../support/compile.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";

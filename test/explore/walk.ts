@@ -3,7 +3,7 @@
  * list of deviations, each of which is a fault at a numbered step of the run.
  */
 
-import { Random } from "../../src/tester/run/random.ts";
+import { Random } from "../../src/harness/run/random.ts";
 import { type Deviation } from "./deviations.ts";
 import { type Failure, allowedDeviations } from "./explorer.ts";
 import { runSchedule } from "./schedule.ts";

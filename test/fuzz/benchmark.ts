@@ -26,7 +26,7 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { shellQuote } from "../../src/tester/history/text.ts";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { runEddy } from "../support/process.ts";
 import { BENCHMARK_NODES } from "./nodes/index.ts";
 

@@ -9,10 +9,10 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { type RunObserver } from "../../src/tester/run/observer.ts";
-import { processBackend } from "../../src/tester/clusters/process/backend.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { completeOptions, nodeNames } from "../../src/harness/workloads/test-options.ts";
+import { type RunObserver } from "../../src/harness/run/observer.ts";
+import { processBackend } from "../../src/harness/clusters/process/backend.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
 import { isClient } from "../../src/node/message.ts";
 import { executable } from "../support/executable.ts";

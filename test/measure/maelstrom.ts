@@ -7,10 +7,10 @@
  * table counts them per broadcast. The count per broadcast depends only on the topology anyway.
  */
 
-import { type TopologyName } from "../../src/tester/run/options.ts";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { type LatencyDistribution } from "../../src/tester/run/network.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { type TopologyName } from "../../src/harness/run/options.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
+import { type LatencyDistribution } from "../../src/harness/run/network.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
 import { medianRun, realRun, type Result } from "./runs.ts";
 

@@ -4,8 +4,8 @@
  */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { parseScenario, type Scenario } from "../../src/tester/run/faults/scenario.ts";
-import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { parseScenario, type Scenario } from "../../src/harness/run/faults/scenario.ts";
+import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 
 export interface Row {
   readonly name: string;

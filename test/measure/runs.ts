@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { executable } from "../support/executable.ts";
 import { isRecord } from "../support/json.ts";
 

@@ -24,8 +24,8 @@
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { isStrategyName, type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { quantile } from "../../src/harness/checkers/sets/set-full.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { isParentProcess, onAllCores } from "../support/cores.ts";
 import { watchHeals } from "../support/heals.ts";
 import { watchSpread } from "../support/spread.ts";

@@ -5,9 +5,9 @@ import {
   DEFAULT_EXPERIMENT,
   displayName,
 } from "../../src/play/experiment.ts";
-import { shellQuote } from "../../src/tester/history/text.ts";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { LESSONS } from "../../src/play/lessons.ts";
-import { toArgs } from "../../src/tester/args.ts";
+import { toArgs } from "../../src/harness/args.ts";
 import { parseSpec } from "../support/spec.ts";
 
 test("an experiment's command line includes the test options, the scenario and the node's options", () => {

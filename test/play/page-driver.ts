@@ -1,7 +1,7 @@
 /** Drives play.html in a browser. */
 
 import { type Page } from "playwright-core";
-import { type RunRecord } from "../../src/tester/verdict/run-record.ts";
+import { type RunRecord } from "../../src/harness/verdict/run-record.ts";
 import { type Message } from "../../src/view/run/messages.ts";
 import { sharedPage, type DisplayOptions } from "../support/browser.ts";
 

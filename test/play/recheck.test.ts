@@ -7,7 +7,7 @@
 import { expect, test } from "bun:test";
 import { type Experiment } from "../../src/play/experiment.ts";
 import { DEFAULT_OWN_EXPERIMENT, type OwnNode, type OwnRun } from "../../src/play/own-node.ts";
-import { type ClockKind } from "../../src/tester/spec.ts";
+import { type ClockKind } from "../../src/harness/spec.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { runWithRechecks } from "../../src/play/run-own-node.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { DEFAULT_EXPERIMENT, type Experiment } from "../../src/play/experiment.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { valuesHeldBy } from "../../src/view/run/trace.ts";

@@ -15,8 +15,8 @@ import {
 } from "../../src/play/steps.ts";
 import { DEFAULT_OWN_EXPERIMENT } from "../../src/play/own-node.ts";
 import { play } from "../../src/play/run-experiment.ts";
-import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { itemAt } from "../../src/view/run/arrays.ts";
 
 test("inserts a new step after existing steps with the same time", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../support/properties.ts";
-import { FAULTS } from "../../src/tester/run/faults/kinds.ts";
-import { type Scenario } from "../../src/tester/run/faults/scenario.ts";
-import { LATENCY_DISTRIBUTIONS } from "../../src/tester/run/network.ts";
-import { TOPOLOGIES } from "../../src/tester/run/options.ts";
+import { FAULTS } from "../../src/harness/run/faults/kinds.ts";
+import { type Scenario } from "../../src/harness/run/faults/scenario.ts";
+import { LATENCY_DISTRIBUTIONS } from "../../src/harness/run/network.ts";
+import { TOPOLOGIES } from "../../src/harness/run/options.ts";
 import { STRATEGY_NAMES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { formatFragment, formatPageFragment, parseFragment } from "../../src/play/url-fragment.ts";
 import { LESSONS } from "../../src/play/lessons.ts";

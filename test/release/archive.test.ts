@@ -1,6 +1,6 @@
 import { expect, setSystemTime, test } from "bun:test";
 import { readFileSync, statSync, writeFileSync } from "node:fs";
-import { tarGz, zip } from "../../src/release/archive.ts";
+import { tarGz, zip } from "../../src/packaging/archive.ts";
 import { emptyDirectory } from "../support/directory.ts";
 
 const FILES = [

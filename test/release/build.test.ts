@@ -2,11 +2,11 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import packageJson from "../../package.json";
-import { makeNotices } from "../../src/release/notices.ts";
+import { makeNotices } from "../../src/packaging/notices.ts";
 import { bundledPackages } from "../../src/view/bundle.ts";
-import { TARGETS } from "../../src/release/build.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
 
-const RUNTIMES = join(import.meta.dir, "../../src/release/runtimes");
+const RUNTIMES = join(import.meta.dir, "../../src/packaging/runtimes");
 
 test("each release target's runtime matches the Bun version in package.json, and is pinned by hash", () => {
   const version = packageJson.packageManager.replace("bun@", "");

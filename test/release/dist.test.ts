@@ -15,7 +15,7 @@ test("`make dist` rejects a version that has no compatibility fixtures in test/r
     join(directory, "package.json"),
     JSON.stringify({ ...packageJson, version: "99.0.0" }),
   );
-  const command = [process.execPath, "src/release/dist.ts", "dist"];
+  const command = [process.execPath, "src/packaging/dist.ts", "dist"];
   const { exitCode, stderr } = Bun.spawnSync(command, { cwd: directory });
   expect(stderr.toString()).toBe(
     "test/releases has no recordings for version 99.0.0; see its README for how to add them\n",

@@ -17,7 +17,7 @@ function writeProgram(path: string, text: string): void {
 
 beforeEach(() => {
   mkdirSync(`${directory}/package/src/release`, { recursive: true });
-  const command = join(import.meta.dir, "../../src/release/eddy.sh");
+  const command = join(import.meta.dir, "../../src/packaging/eddy.sh");
   cpSync(command, `${directory}/package/src/release/eddy.sh`);
   writeProgram(`${directory}/package/built`, 'echo "runs $1"');
   // Invoked as: make -s -C DIR dist/eddy

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
-import { tarGz } from "../../src/release/archive.ts";
-import { examples, vendoredLibrary } from "../../src/release/npm.ts";
+import { tarGz } from "../../src/packaging/archive.ts";
+import { examples, vendoredLibrary } from "../../src/packaging/npm.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { INIT_OK, init } from "../support/messages.ts";
 

@@ -6,7 +6,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { TARGETS } from "../../src/release/build.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
@@ -39,7 +39,7 @@ test.each([...TARGETS])("bun.lock has every native binding for $name", ({ os, cp
   expect(uncovered.map(([id]) => id)).toEqual([]);
 });
 
-test.each(["bun.lock", "src/release/runtimes/bun.lock"])(
+test.each(["bun.lock", "src/packaging/runtimes/bun.lock"])(
   "%s pins every package by hash, and names no registry",
   (file) => {
     for (const [id, url, , hash] of Object.values(readPackages(file))) {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync, cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { removeStaleSignature, stripSignature } from "../../src/release/mach-o.ts";
+import { removeStaleSignature, stripSignature } from "../../src/packaging/mach-o.ts";
 import { emptyDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");
@@ -53,7 +53,7 @@ test("does not change an arm64 executable, or an executable for another operatin
 });
 
 test("the Makefile strips the signature after Bun compiles an executable for an Intel Mac", () => {
-  for (const file of ["Makefile", "tsconfig.json", "src/release/mach-o.ts"]) {
+  for (const file of ["Makefile", "tsconfig.json", "src/packaging/mach-o.ts"]) {
     cpSync(join(ROOT, file), join(directory, file));
   }
   mkdirSync(`${directory}/dist`);

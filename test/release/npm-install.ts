@@ -2,9 +2,9 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { tarGz } from "../../src/release/archive.ts";
-import { mainPackage, platformPackage, type Package } from "../../src/release/npm.ts";
-import { TARGETS } from "../../src/release/build.ts";
+import { tarGz } from "../../src/packaging/archive.ts";
+import { mainPackage, platformPackage, type Package } from "../../src/packaging/npm.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
 import { executable } from "../support/executable.ts";
 
 /** The build targets that match this machine. On Linux, there is one for glibc and one for musl. */

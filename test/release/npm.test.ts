@@ -3,8 +3,8 @@
 import { beforeAll, expect, test } from "bun:test";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { platformPackage } from "../../src/release/npm.ts";
-import { TARGETS } from "../../src/release/build.ts";
+import { platformPackage } from "../../src/packaging/npm.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { installPackages, run } from "./npm-install.ts";
 

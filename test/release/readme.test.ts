@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type ArchiveFile } from "../../src/release/archive.ts";
-import { TARGETS } from "../../src/release/build.ts";
-import { examples } from "../../src/release/npm.ts";
-import { archiveReadme, npmReadme } from "../../src/release/readme.ts";
+import { type ArchiveFile } from "../../src/packaging/archive.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
+import { examples } from "../../src/packaging/npm.ts";
+import { archiveReadme, npmReadme } from "../../src/packaging/readme.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 

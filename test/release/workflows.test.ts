@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { TARGETS } from "../../src/release/build.ts";
+import { TARGETS } from "../../src/packaging/build.ts";
 import { emptyDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { endOfValue, skipWhitespace } from "../../src/node/scan.ts";
 import { parseFragment } from "../../src/play/url-fragment.ts";
-import { checkFile } from "../../src/tester/store/check.ts";
+import { checkFile } from "../../src/harness/store/check.ts";
 import { init, line } from "../support/messages.ts";
 import { runEddy } from "../support/process.ts";
 import { testReruns } from "./reruns.ts";

@@ -5,7 +5,7 @@
  */
 
 import { isClient } from "../../src/node/message.ts";
-import { type Random } from "../../src/tester/run/random.ts";
+import { type Random } from "../../src/harness/run/random.ts";
 import { isRecord } from "../support/json.ts";
 
 export type BadLineKind = "none" | "garbage" | "lies";

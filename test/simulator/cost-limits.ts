@@ -2,9 +2,9 @@
 
 import { expect } from "bun:test";
 import { makeNode, type NodeOptions } from "../../src/broadcast/make-node.ts";
-import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
+import { quantile } from "../../src/harness/checkers/sets/set-full.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { ROWS } from "../measure/rows.ts";
 import { inspectableNodes } from "../support/nodes.ts";
 import { watchSpread } from "../support/spread.ts";

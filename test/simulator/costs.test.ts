@@ -6,7 +6,7 @@
 
 import { test } from "bun:test";
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
-import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import {
   CHALLENGE_3D,
   expectLatencyWithin,

@@ -12,7 +12,7 @@ import {
   type LogLevel,
 } from "../../src/node/host.ts";
 import { isClient } from "../../src/node/message.ts";
-import { Random } from "../../src/tester/run/random.ts";
+import { Random } from "../../src/harness/run/random.ts";
 import { BAD_CLIENT, type BadLineKind, BadLines } from "./bad-lines.ts";
 
 /** A partition that is independent of the nemesis. */

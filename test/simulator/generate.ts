@@ -6,15 +6,15 @@
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { FAULTS, type FaultName } from "../../src/tester/run/faults/kinds.ts";
-import { LATENCY_DISTRIBUTIONS } from "../../src/tester/run/network.ts";
-import { Random } from "../../src/tester/run/random.ts";
-import { TOPOLOGIES } from "../../src/tester/run/options.ts";
+import { FAULTS, type FaultName } from "../../src/harness/run/faults/kinds.ts";
+import { LATENCY_DISTRIBUTIONS } from "../../src/harness/run/network.ts";
+import { Random } from "../../src/harness/run/random.ts";
+import { TOPOLOGIES } from "../../src/harness/run/options.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../src/tester/workloads/test-options.ts";
+} from "../../src/harness/workloads/test-options.ts";
 import { type Settings } from "../support/seeds.ts";
 import { type BadLineKind } from "./bad-lines.ts";
 import { type Cut, type Environment } from "./environment.ts";

@@ -5,8 +5,8 @@
  */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { type LatencyDistribution } from "../../src/tester/run/network.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type LatencyDistribution } from "../../src/harness/run/network.ts";
+import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { type Trial } from "./trial.ts";
 
 type AntiEntropyStrategy = "tree" | "direct";

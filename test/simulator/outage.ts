@@ -1,8 +1,8 @@
 /** Long outages: some nodes stay paused or killed until long after the load has ended. */
 
-import { type ScenarioStep } from "../../src/tester/run/faults/scenario.ts";
-import { Random } from "../../src/tester/run/random.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type ScenarioStep } from "../../src/harness/run/faults/scenario.ts";
+import { Random } from "../../src/harness/run/random.ts";
+import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
 
 export interface Outage {
   readonly kind: "pause" | "kill";

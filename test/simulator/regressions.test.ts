@@ -8,7 +8,7 @@ import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../src/tester/workloads/test-options.ts";
+} from "../../src/harness/workloads/test-options.ts";
 import { CALM } from "./environment.ts";
 import { runTrial, type Trial } from "./trial.ts";
 

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
-import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
+import { completeOptions, nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { formatArgs } from "../support/seeds.ts";
 import { generateTrial, narrow } from "./generate.ts";
 import { CALM } from "./environment.ts";

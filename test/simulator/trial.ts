@@ -8,11 +8,11 @@
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { type Value } from "../../src/broadcast/values.ts";
 import { isClient } from "../../src/node/message.ts";
-import { type Operation } from "../../src/tester/history/history.ts";
-import { type RunObserver } from "../../src/tester/run/observer.ts";
-import { checkHistory } from "../../src/tester/verdict/verdict.ts";
+import { type Operation } from "../../src/harness/history/history.ts";
+import { type RunObserver } from "../../src/harness/run/observer.ts";
+import { checkHistory } from "../../src/harness/verdict/verdict.ts";
 import { runVirtual } from "../support/runs.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { type Servers, watchHeals } from "../support/heals.ts";
 import { inspectableNodes } from "../support/nodes.ts";
 import { type Cut, type Environment, VALUE_MARKER, withEnvironment } from "./environment.ts";

@@ -6,10 +6,10 @@
  *     bun test/speed/checkers.ts [WORKLOAD...]
  */
 
-import { formatResults } from "../../src/tester/store/results.ts";
-import { summarizeVerdict } from "../../src/tester/verdict/summary.ts";
-import { checkHistory } from "../../src/tester/verdict/verdict.ts";
-import { WORKLOAD_NAMES, type WorkloadName } from "../../src/tester/workloads/index.ts";
+import { formatResults } from "../../src/harness/store/results.ts";
+import { summarizeVerdict } from "../../src/harness/verdict/summary.ts";
+import { checkHistory } from "../../src/harness/verdict/verdict.ts";
+import { WORKLOAD_NAMES, type WorkloadName } from "../../src/harness/workloads/index.ts";
 import {
   CONCURRENCY,
   generateHistory,

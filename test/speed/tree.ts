@@ -8,7 +8,7 @@
  *     bun test/speed/tree.ts [EDDY …]
  */
 
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { executable } from "../support/executable.ts";
 import { broadcastLine, type InputSpec, writeInput } from "./input.ts";
 import { measureUsage, removeTempDir, type Runner, type Usage } from "./runners.ts";

@@ -10,7 +10,7 @@
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { checkTracing } from "../../src/tester/clusters/traced/support.ts";
+import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
 import { runCommand } from "../support/process.ts";
 import { runTest, type TestRun } from "../traced/run.ts";
 import { RUNTIMES } from "../traced/runtimes.ts";

@@ -5,10 +5,10 @@
 
 import { type BroadcastServer } from "../../src/broadcast/server.ts";
 import { type Value } from "../../src/broadcast/values.ts";
-import { Keyword } from "../../src/tester/history/edn.ts";
-import { FAULT_KINDS, type FaultName, FAULTS } from "../../src/tester/run/faults/kinds.ts";
-import { type Operation } from "../../src/tester/history/history.ts";
-import { type RunObserver } from "../../src/tester/run/observer.ts";
+import { Keyword } from "../../src/harness/history/edn.ts";
+import { FAULT_KINDS, type FaultName, FAULTS } from "../../src/harness/run/faults/kinds.ts";
+import { type Operation } from "../../src/harness/history/history.ts";
+import { type RunObserver } from "../../src/harness/run/observer.ts";
 
 /** The running nodes, by name. */
 export type Servers = ReadonlyMap<string, BroadcastServer>;

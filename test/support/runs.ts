@@ -1,15 +1,15 @@
 /** Runs tests in this process, with a node that is given as a function. */
 
-import { type Backend } from "../../src/tester/clusters/backend.ts";
-import { inProcessBackend } from "../../src/tester/clusters/in-process/backend.ts";
-import { execute } from "../../src/tester/execute.ts";
-import { type Pool, type Trial, type TrialOptions } from "../../src/tester/pool/pool.ts";
-import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
-import { startRecording } from "../../src/tester/run/recording.ts";
-import { type Outcome } from "../../src/tester/run/outcome.ts";
-import { type SimulationEnvironment } from "../../src/tester/simulate.ts";
-import { withClock, type RunSpec } from "../../src/tester/spec.ts";
-import { checkOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type Backend } from "../../src/harness/clusters/backend.ts";
+import { inProcessBackend } from "../../src/harness/clusters/in-process/backend.ts";
+import { execute } from "../../src/harness/execute.ts";
+import { type Pool, type Trial, type TrialOptions } from "../../src/harness/pool/pool.ts";
+import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.ts";
+import { startRecording } from "../../src/harness/run/recording.ts";
+import { type Outcome } from "../../src/harness/run/outcome.ts";
+import { type SimulationEnvironment } from "../../src/harness/simulate.ts";
+import { withClock, type RunSpec } from "../../src/harness/spec.ts";
+import { checkOptions, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 
 /** Runs a test in virtual time, without checking it. */
 export async function runVirtual(

@@ -1,5 +1,5 @@
-import { parseTestArgs } from "../../src/cli/test/command.ts";
-import { type RunSpec } from "../../src/tester/spec.ts";
+import { parseTestArgs } from "../../src/cli/spec/parse.ts";
+import { type RunSpec } from "../../src/harness/spec.ts";
 
 /** Parses the options of `eddy test`, given as a list or as one space-separated string. */
 export function parseSpec(args: string | readonly string[]): RunSpec {

@@ -5,10 +5,10 @@
 
 import { type Value } from "../../src/broadcast/values.ts";
 import { type Host } from "../../src/node/host.ts";
-import { FAULT_KINDS } from "../../src/tester/run/faults/kinds.ts";
-import { type Scenario } from "../../src/tester/run/faults/scenario.ts";
-import { type RunObserver } from "../../src/tester/run/observer.ts";
-import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
+import { FAULT_KINDS } from "../../src/harness/run/faults/kinds.ts";
+import { type Scenario } from "../../src/harness/run/faults/scenario.ts";
+import { type RunObserver } from "../../src/harness/run/observer.ts";
+import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.ts";
 import { type InspectableNodes } from "./nodes.ts";
 
 interface SpreadOptions {

@@ -3,7 +3,7 @@
  * is missing.
  */
 
-import { checkTracing } from "../../src/tester/clusters/traced/support.ts";
+import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
 import { runBuild } from "./compile.ts";
 
 const unavailableReason = await checkTracing();

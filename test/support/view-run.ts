@@ -1,9 +1,9 @@
 /** Runs a test in virtual time, and builds the viewer's model of the run without any files. */
 
 import { SERVED_WORKLOADS } from "../../src/broadcast/server.ts";
-import { checkHistory } from "../../src/tester/verdict/verdict.ts";
-import { completeOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { summarizeVerdict } from "../../src/tester/verdict/summary.ts";
+import { checkHistory } from "../../src/harness/verdict/verdict.ts";
+import { completeOptions, type TestOptions } from "../../src/harness/workloads/test-options.ts";
+import { summarizeVerdict } from "../../src/harness/verdict/summary.ts";
 import { runVirtual } from "./runs.ts";
 import {
   makeMessageReader,
@@ -11,7 +11,7 @@ import {
   type NetworkEvent,
 } from "../../src/view/run/messages.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";
-import { toRunRecord, type RunRecord } from "../../src/tester/verdict/run-record.ts";
+import { toRunRecord, type RunRecord } from "../../src/harness/verdict/run-record.ts";
 import { strategyNode } from "../tester/node-programs.ts";
 
 export interface Recorded {

@@ -2,7 +2,7 @@
 
 import { BroadcastServer, type ServedWorkload } from "../../src/broadcast/server.ts";
 import { STRATEGIES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
+import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.ts";
 import { type Host } from "../../src/node/host.ts";
 import { type Message, parseMessage } from "../../src/node/message.ts";
 import { Node } from "../../src/node/node.ts";

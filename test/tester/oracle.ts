@@ -7,10 +7,10 @@
 
 import { type Host } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
-import { type Operation } from "../../src/tester/history/history.ts";
-import { type NetworkObserver } from "../../src/tester/run/network.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { simulate, type SimulationResult } from "../../src/tester/simulate.ts";
+import { type Operation } from "../../src/harness/history/history.ts";
+import { type NetworkObserver } from "../../src/harness/run/network.ts";
+import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
+import { simulate, type SimulationResult } from "../../src/harness/simulate.ts";
 
 /** Runs a test in virtual time, with an oracle as every node. */
 export function simulateOracle(

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { operationValue } from "../../src/tester/history/history.ts";
-import { processBackend } from "../../src/tester/clusters/process/backend.ts";
-import { completeOptions } from "../../src/tester/workloads/test-options.ts";
+import { operationValue } from "../../src/harness/history/history.ts";
+import { processBackend } from "../../src/harness/clusters/process/backend.ts";
+import { completeOptions } from "../../src/harness/workloads/test-options.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { fixedLaunch } from "../support/launch.ts";
 

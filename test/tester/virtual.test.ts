@@ -1,17 +1,17 @@
 import { describe, expect, test } from "bun:test";
-import { FAULTS } from "../../src/tester/run/faults/kinds.ts";
-import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
-import { toEdnLine } from "../../src/tester/history/history.ts";
-import { type NetworkObserver } from "../../src/tester/run/network.ts";
+import { FAULTS } from "../../src/harness/run/faults/kinds.ts";
+import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
+import { toEdnLine } from "../../src/harness/history/history.ts";
+import { type NetworkObserver } from "../../src/harness/run/network.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../src/tester/workloads/test-options.ts";
-import { engine as browser } from "../../src/tester/run/engine.browser.ts";
-import { engine as bun } from "../../src/tester/run/engine.bun.ts";
+} from "../../src/harness/workloads/test-options.ts";
+import { engine as browser } from "../../src/harness/run/engine.browser.ts";
+import { engine as bun } from "../../src/harness/run/engine.bun.ts";
 import { simulateOracle } from "./oracle.ts";
-import { simulate } from "../../src/tester/simulate.ts";
+import { simulate } from "../../src/harness/simulate.ts";
 import { runVirtual } from "../support/runs.ts";
 import { strategyNode, interceptAll, interceptRequests } from "./node-programs.ts";
 

@@ -6,7 +6,7 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkTracing } from "../../src/tester/clusters/traced/support.ts";
+import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 import { startIn } from "../support/test-command.ts";

@@ -4,7 +4,7 @@
  */
 
 import { join } from "node:path";
-import { shellQuote } from "../../src/tester/history/text.ts";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { runBuild } from "../support/compile.ts";
 
 export interface Runtime {

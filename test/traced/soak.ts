@@ -8,9 +8,9 @@
 import { mkdtempDisposableSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { checkTracing } from "../../src/tester/clusters/traced/support.ts";
-import { tracedBackend } from "../../src/tester/clusters/traced/backend.ts";
-import { completeOptions } from "../../src/tester/workloads/test-options.ts";
+import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
+import { tracedBackend } from "../../src/harness/clusters/traced/backend.ts";
+import { completeOptions } from "../../src/harness/workloads/test-options.ts";
 import { fixedLaunch } from "../support/launch.ts";
 import { runTest } from "./run.ts";
 import { RUNTIMES, type Runtime } from "./runtimes.ts";

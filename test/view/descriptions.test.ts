@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { computeMessageUsage, computeMetrics, clientRequests } from "../../src/view/run/metrics.ts";
 import {
   makeValueCounter,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { radialTreeLayout, serpentineLayout } from "../../src/view/page/map-layout.ts";
 
 test("the radial tree layout centres the current root and keeps all nodes apart", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { isServer } from "../../src/node/services.ts";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { assignKindColours, type ColourName } from "../../src/view/palette.ts";
 import { CLIENTS_LANE, layOutLanes } from "../../src/view/pictures/space-time.ts";
 import { faultsAt, clusterStatusAt, parentsAt } from "../../src/view/run/cluster.ts";

@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "bun:test";
-import { nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { type Body } from "../../src/view/run/carried-values.ts";
 import { describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";

@@ -1,6 +1,6 @@
 /** Parses the command line of `eddy fuzz`: the options of `eddy test`, plus a few for fuzzing. */
 
-import { makeSearchSpace, type Dimension, type FuzzOptions } from "../../tester/fuzz/space.ts";
+import { makeSearchSpace, type Dimension, type FuzzOptions } from "../../harness/fuzz/space.ts";
 import { integer, number, UsageError } from "../option-values.ts";
 import {
   applyOptions,
@@ -11,8 +11,8 @@ import {
   type Option,
   type OptionValues,
 } from "../options.ts";
-import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../test/command.ts";
-import { type TestCommand } from "../test/settings.ts";
+import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../spec/parse.ts";
+import { type TestCommand } from "../spec/settings.ts";
 
 interface FuzzSettings {
   seconds: number;

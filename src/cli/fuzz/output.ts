@@ -1,16 +1,20 @@
 /** Presents the result of `eddy fuzz` as text, as JSON and as an exit code. */
 
 import { join } from "node:path";
-import { reproducesOriginal, reproductionOf, type Conclusion } from "../../tester/fuzz/conclude.ts";
-import { type Suspect } from "../../tester/fuzz/confirm.ts";
-import { countOperations } from "../../tester/fuzz/coverage.ts";
-import { type FuzzResult } from "../../tester/fuzz/fuzz.ts";
-import { formatList, pluralize, toSentence } from "../../tester/history/text.ts";
-import { type Trial } from "../../tester/pool/pool.ts";
-import { REPLAY_TEXTS } from "../../tester/shrink/shrink.ts";
+import {
+  reproducesOriginal,
+  reproductionOf,
+  type Conclusion,
+} from "../../harness/fuzz/conclude.ts";
+import { type Suspect } from "../../harness/fuzz/confirm.ts";
+import { countOperations } from "../../harness/fuzz/coverage.ts";
+import { type FuzzResult } from "../../harness/fuzz/fuzz.ts";
+import { formatList, pluralize, toSentence } from "../../harness/history/text.ts";
+import { type Trial } from "../../harness/pool/pool.ts";
+import { REPLAY_TEXTS } from "../../harness/shrink/shrink.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
-import { formatTestCommand } from "../test/repeat.ts";
+import { formatTestCommand } from "../spec/repeat.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
 

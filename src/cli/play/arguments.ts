@@ -9,10 +9,10 @@ import {
   type RunDetails,
 } from "../../play/own-node.ts";
 import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
-import { option, toArgGroups } from "../../tester/args.ts";
-import { shellQuote } from "../../tester/history/text.ts";
-import { completeSpec, withClock, type NodeSpec, type RunSpec } from "../../tester/spec.ts";
-import { checkOptions } from "../../tester/workloads/test-options.ts";
+import { option, toArgGroups } from "../../harness/args.ts";
+import { shellQuote } from "../../harness/history/text.ts";
+import { completeSpec, withClock, type NodeSpec, type RunSpec } from "../../harness/spec.ts";
+import { checkOptions } from "../../harness/workloads/test-options.ts";
 import { asUsageError, nonBlank, integer, oneOf, UsageError } from "../option-values.ts";
 import {
   splitNodeArgs,
@@ -28,7 +28,7 @@ import {
   hasTotalConcurrency,
   NODE_NAME_OPTIONS,
   readCommandLine,
-} from "../test/command.ts";
+} from "../spec/parse.ts";
 import { findWatchTarget, type WatchTarget } from "./watch.ts";
 
 export interface ServerSettings {

@@ -1,6 +1,6 @@
 /** Runs the `--build` command of `eddy play`, one build at a time. */
 
-import { startWatchdog } from "../../tester/run/nodes/watchdog.ts";
+import { startWatchdog } from "../../harness/clusters/process/watchdog.ts";
 
 /**
  * How long a cancelled build has between SIGTERM and SIGKILL. Tools such as make use this time to

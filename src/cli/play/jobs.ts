@@ -4,15 +4,15 @@
  */
 
 import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
-import { formatList, toSentence } from "../../tester/history/text.ts";
-import { openPool } from "../../tester/pool/pool.ts";
-import { type NetworkObserver } from "../../tester/run/network.ts";
-import { combineObservers, type Phase, type RunObserver } from "../../tester/run/observer.ts";
-import { failuresIn } from "../../tester/shrink/failure.ts";
-import { shrink, type FailedRun, type Shrunk } from "../../tester/shrink/shrink.ts";
-import { type RunSpec } from "../../tester/spec.ts";
-import { makeJournal } from "../../tester/store/journal.ts";
-import { toRunRecord } from "../../tester/verdict/run-record.ts";
+import { formatList, toSentence } from "../../harness/history/text.ts";
+import { openPool } from "../../harness/pool/pool.ts";
+import { type NetworkObserver } from "../../harness/run/network.ts";
+import { combineObservers, type Phase, type RunObserver } from "../../harness/run/observer.ts";
+import { failuresIn } from "../../harness/shrink/failure.ts";
+import { shrink, type FailedRun, type Shrunk } from "../../harness/shrink/shrink.ts";
+import { type RunSpec } from "../../harness/spec.ts";
+import { makeJournal } from "../../harness/store/journal.ts";
+import { toRunRecord } from "../../harness/verdict/run-record.ts";
 import { toFragment, type PlayCommand } from "./arguments.ts";
 import { type Builder } from "./builder.ts";
 import { PlayedNode } from "./run-node.ts";

@@ -1,10 +1,10 @@
 /** Runs a user's node once for the playground: in virtual time if that works, or else in real time. */
 
 import { type Fallback } from "../../play/own-node.ts";
-import { openPool, type Trial } from "../../tester/pool/pool.ts";
-import { type RunObserver } from "../../tester/run/observer.ts";
-import { type ClockKind, type RunSpec } from "../../tester/spec.ts";
-import { JOURNAL_LIMITS } from "../../tester/store/journal.ts";
+import { openPool, type Trial } from "../../harness/pool/pool.ts";
+import { type RunObserver } from "../../harness/run/observer.ts";
+import { type ClockKind, type RunSpec } from "../../harness/spec.ts";
+import { JOURNAL_LIMITS } from "../../harness/store/journal.ts";
 
 export interface RunListener {
   readonly observer: RunObserver;

@@ -7,7 +7,7 @@
 
 import { getErrorMessage } from "../../node/errors.ts";
 import { type ServerUpdate } from "../../play/own-node.ts";
-import { type ClockKind } from "../../tester/spec.ts";
+import { type ClockKind } from "../../harness/spec.ts";
 import { isTrustedRequest, PAGE_HEADERS } from "../http.ts";
 
 /** Streams text to the browser. Does nothing once the browser has disconnected. */

@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { playHtml } from "../../play/play-page.ts";
 import { ExitCode, abortOnSignal } from "../exit.ts";
-import { openPool } from "../../tester/pool/pool.ts";
+import { openPool } from "../../harness/pool/pool.ts";
 import { openInBrowser, printErr, printOut } from "../terminal.ts";
 import { parsePlayArgs, type PlayCommand } from "./arguments.ts";
 import { Builder } from "./builder.ts";

@@ -3,7 +3,7 @@
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { getErrorMessage } from "../../node/errors.ts";
-import { listRuns, readRunOverview, type RunDirectory } from "../../tester/store/run-list.ts";
+import { listRuns, readRunOverview, type RunDirectory } from "../../harness/store/run-list.ts";
 import { listingHtml } from "../../view/listing-page.ts";
 import { type ListedRun, type Listing, type RunListing } from "../../view/page/listing.ts";
 import { isLoopbackName, isTrustedRequest, PAGE_HEADERS } from "../http.ts";

@@ -7,7 +7,7 @@ import {
   type Scenario,
   type ScenarioAction,
   type ScenarioValue,
-} from "../../tester/run/faults/scenario.ts";
+} from "../../harness/run/faults/scenario.ts";
 import { getErrorMessage } from "../../node/errors.ts";
 import { clusterStatusAt } from "../../view/run/cluster.ts";
 import { button, element, svgElement } from "../../view/page/dom.ts";

@@ -3,8 +3,8 @@
  * form is parsed by the same code as a shared URL.
  */
 
-import { parseScenario, ScenarioError } from "../../tester/run/faults/scenario.ts";
-import { nodeNames } from "../../tester/workloads/test-options.ts";
+import { parseScenario, ScenarioError } from "../../harness/run/faults/scenario.ts";
+import { nodeNames } from "../../harness/workloads/test-options.ts";
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { parseFragment } from "../url-fragment.ts";
 import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";

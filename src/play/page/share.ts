@@ -1,8 +1,8 @@
 /** The Share panel: offers a link to the run, and the command that reproduces it in a terminal. */
 
-import { shellQuote } from "../../tester/history/text.ts";
+import { shellQuote } from "../../harness/history/text.ts";
 import { button, copyText, element } from "../../view/page/dom.ts";
-import { toArgs } from "../../tester/args.ts";
+import { toArgs } from "../../harness/args.ts";
 import { splitContenders, toSpec } from "../experiment.ts";
 import { currentExperiment, shownRuns } from "../state.ts";
 import { currentLink } from "./location.ts";

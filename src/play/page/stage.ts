@@ -5,7 +5,7 @@
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
-import { type Scenario } from "../../tester/run/faults/scenario.ts";
+import { type Scenario } from "../../harness/run/faults/scenario.ts";
 import { element } from "../../view/page/dom.ts";
 import { showInitialFocus } from "../../view/page/focus.ts";
 import { type ViewerState } from "../../view/page/state.ts";

@@ -5,8 +5,8 @@
  * transaction gets a box that is wide enough for its label.
  */
 
-import { type Cycle } from "../../tester/checkers/checker.ts";
-import { formatProcess } from "../../tester/history/calls.ts";
+import { type Cycle } from "../../harness/checkers/checker.ts";
+import { formatProcess } from "../../harness/history/calls.ts";
 import { svgElement } from "./dom.ts";
 
 const WIDTH = 360;

@@ -3,7 +3,7 @@
  * cannot inject a script into the page.
  */
 
-import { printable } from "../../tester/history/text.ts";
+import { printable } from "../../harness/history/text.ts";
 
 type Tag = keyof HTMLElementTagNameMap;
 

@@ -4,7 +4,7 @@
  * a fixed list of messages.
  */
 
-import { type RunRecord, type Suspects } from "../../tester/verdict/run-record.ts";
+import { type RunRecord, type Suspects } from "../../harness/verdict/run-record.ts";
 import { exceedsMessageLimit } from "../run/metrics.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";

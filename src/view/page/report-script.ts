@@ -4,7 +4,7 @@
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
-import { type RunRecord } from "../../tester/verdict/run-record.ts";
+import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { makeJournalReader } from "../run/journal.ts";
 import { type MessageReader } from "../run/messages.ts";
 import { makeRun } from "../run/run.ts";

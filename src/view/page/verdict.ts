@@ -1,7 +1,7 @@
 /** The verdict: a one-line summary above the diagram, and the full results below it. */
 
-import { findStackTraces } from "../../tester/run/nodes/stack-traces.ts";
-import { type RunRecord, type Suspects } from "../../tester/verdict/run-record.ts";
+import { findStackTraces } from "../../harness/run/stack-traces.ts";
+import { type RunRecord, type Suspects } from "../../harness/verdict/run-record.ts";
 import { exceedsMessageLimit, computeMetrics, computeMessageUsage } from "../run/metrics.ts";
 import { type Run } from "../run/run.ts";
 import { messagesForReason } from "../run/selection.ts";

@@ -4,7 +4,7 @@
  */
 
 import { mapPalette, PALETTE } from "../palette.ts";
-import { printable } from "../../tester/history/text.ts";
+import { printable } from "../../harness/history/text.ts";
 import { type Pen } from "./space-time.ts";
 
 type Attributes = Readonly<Record<string, string | number>>;

@@ -3,8 +3,8 @@
  * that is missing from a run.
  */
 
-import { fromJson } from "../../tester/history/edn/json.ts";
-import { formatList, formatRanges } from "../../tester/history/text.ts";
+import { fromJson } from "../../harness/history/edn/json.ts";
+import { formatList, formatRanges } from "../../harness/history/text.ts";
 import { mergeCuts, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
 import { formatLabel } from "./labels.ts";
 import { itemAt } from "./arrays.ts";

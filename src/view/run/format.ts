@@ -1,6 +1,6 @@
 /** Formatting helpers for times, counts and values. */
 
-import { excerpt } from "../../tester/history/text.ts";
+import { excerpt } from "../../harness/history/text.ts";
 
 /**
  * Shared by all calls, because creating a formatter is slow and one diagram can contain thousands

@@ -1,7 +1,7 @@
 /** Reconstructs messages from the network's send, recv and drop events. */
 
 import { isClient } from "../../node/message.ts";
-import { type RunRecord } from "../../tester/verdict/run-record.ts";
+import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { assignKindColours, type ColourName } from "../palette.ts";
 import { extractValues, type Body, type Value } from "./carried-values.ts";
 

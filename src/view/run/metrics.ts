@@ -1,6 +1,6 @@
 /** Metrics derived from a run: message counts, stable latencies and request latencies. */
 
-import { type RunRecord } from "../../tester/verdict/run-record.ts";
+import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { itemAt } from "./arrays.ts";
 import { isRequest, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";

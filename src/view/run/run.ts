@@ -7,8 +7,8 @@
 import { isClient } from "../../node/message.ts";
 import { compareNames } from "../../node/names.ts";
 import { isServer, SERVICE_NAMES } from "../../node/services.ts";
-import { type FaultRecord } from "../../tester/run/faults/fault-records.ts";
-import { type RunRecord } from "../../tester/verdict/run-record.ts";
+import { type FaultRecord } from "../../harness/run/faults/fault-records.ts";
+import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { itemAt } from "./arrays.ts";
 import {
   isDelivery,

@@ -2,7 +2,7 @@
 
 import { isService } from "../../node/services.ts";
 import { binarySearch } from "./arrays.ts";
-import { type OperationRecord, type RunRecord } from "../../tester/verdict/run-record.ts";
+import { type OperationRecord, type RunRecord } from "../../harness/verdict/run-record.ts";
 import { lostUpdateMessages } from "./lost-update.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";

@@ -6,15 +6,15 @@
 
 import { expect, test } from "bun:test";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
-import { neededConditions } from "../../../src/tester/fuzz/conclude.ts";
-import { type Backend } from "../../../src/tester/clusters/backend.ts";
-import { fuzz } from "../../../src/tester/fuzz/fuzz.ts";
+import { neededConditions } from "../../../src/harness/fuzz/conclude.ts";
+import { type Backend } from "../../../src/harness/clusters/backend.ts";
+import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
 import { fuzzExitCode } from "../../../src/cli/fuzz/output.ts";
-import { Search } from "../../../src/tester/fuzz/search.ts";
-import { type Pool, type TrialOptions } from "../../../src/tester/pool/pool.ts";
-import { builtInNode } from "../../../src/tester/spec.ts";
-import { builtInBackend } from "../../../src/tester/clusters/in-process/backend.ts";
-import { type ViolationKind } from "../../../src/tester/run/incidents.ts";
+import { Search } from "../../../src/harness/fuzz/search.ts";
+import { type Pool, type TrialOptions } from "../../../src/harness/pool/pool.ts";
+import { builtInNode } from "../../../src/harness/spec.ts";
+import { builtInBackend } from "../../../src/harness/clusters/in-process/backend.ts";
+import { type ViolationKind } from "../../../src/harness/run/incidents.ts";
 import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 
 const BASE_ARGS = "-w echo --node-count 3 --time-limit 1 --seed 2";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
-import { LagMonitor } from "../../../src/tester/pool/speed.ts";
+import { LagMonitor } from "../../../src/harness/pool/speed.ts";
 
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());

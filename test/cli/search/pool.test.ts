@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { openPool } from "../../../src/tester/pool/pool.ts";
+import { openPool } from "../../../src/harness/pool/pool.ts";
 import { executable } from "../../support/executable.ts";
 import { NEVER_ABORTED } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { SpeedMeter } from "../../../src/tester/pool/speed.ts";
+import { SpeedMeter } from "../../../src/harness/pool/speed.ts";
 
 /**
  * Records `runCount` virtual runs, each `speedup` times as fast as the wall clock. Returns true if

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { type Shrunk } from "../../../src/tester/shrink/shrink.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { formatScenario } from "../../../src/tester/run/faults/scenario.ts";
+import { type Shrunk } from "../../../src/harness/shrink/shrink.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { formatScenario } from "../../../src/harness/run/faults/scenario.ts";
 import { makeGossipNode } from "./gossip.ts";
 import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 

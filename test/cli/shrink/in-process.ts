@@ -1,9 +1,9 @@
 /** Shrinks a failing run without starting any process. The node is given as a function. */
 
-import { type Trial } from "../../../src/tester/pool/pool.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { failuresIn } from "../../../src/tester/shrink/failure.ts";
-import { shrink, type NotShrunk, type Shrunk } from "../../../src/tester/shrink/shrink.ts";
+import { type Trial } from "../../../src/harness/pool/pool.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { failuresIn } from "../../../src/harness/shrink/failure.ts";
+import { shrink, type NotShrunk, type Shrunk } from "../../../src/harness/shrink/shrink.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { ErrorCode, Node, RpcError, type Body } from "eddy";
-import { toArgs } from "../../../src/tester/args.ts";
-import { hasPassed } from "../../../src/tester/execute.ts";
-import { testCountFor } from "../../../src/tester/shrink/reproduce.ts";
-import { type Shrunk } from "../../../src/tester/shrink/shrink.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { toArgs } from "../../../src/harness/args.ts";
+import { hasPassed } from "../../../src/harness/execute.ts";
+import { testCountFor } from "../../../src/harness/shrink/reproduce.ts";
+import { type Shrunk } from "../../../src/harness/shrink/shrink.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { expectShrunk, shrinkInProcess } from "./in-process.ts";

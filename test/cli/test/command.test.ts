@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
-import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
-import { builtInNode, type RunSpec } from "../../../src/tester/spec.ts";
+import { DEFAULT_OPTIONS } from "../../../src/harness/workloads/test-options.ts";
+import { builtInNode, type RunSpec } from "../../../src/harness/spec.ts";
 import { UsageError } from "../../../src/cli/option-values.ts";
 import { formatCommandLine } from "../../../src/cli/self.ts";
-import { type TestCommand } from "../../../src/cli/test/settings.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { testCommandArgs } from "../../../src/cli/test/repeat.ts";
+import { type TestCommand } from "../../../src/cli/spec/settings.ts";
+import { parseTestArgs } from "../../../src/cli/spec/parse.ts";
+import { testCommandArgs } from "../../../src/cli/spec/repeat.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 import { outsideTimeLimit, STEP_WITHOUT_TIME } from "../../support/expected-text.ts";
 

@@ -6,8 +6,8 @@ import { LIBRARY } from "../../../src/cli/library.ts";
 import {
   isLibraryProgram,
   loadProgram,
-} from "../../../src/tester/clusters/in-process/library/program.ts";
-import { leaveProcess } from "../../../src/tester/clusters/in-process/library/virtual-process.ts";
+} from "../../../src/harness/clusters/in-process/library/program.ts";
+import { leaveProcess } from "../../../src/harness/clusters/in-process/library/virtual-process.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellArgv } from "../../../src/tester/clusters/process/shell-command.ts";
+import { shellArgv } from "../../../src/harness/clusters/process/shell-command.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 
 const directory = emptyDirectory();

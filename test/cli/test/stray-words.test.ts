@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { parsePlayArgs } from "../../../src/cli/play/arguments.ts";
-import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { testCommandArgs } from "../../../src/cli/test/repeat.ts";
+import { parseTestArgs } from "../../../src/cli/spec/parse.ts";
+import { testCommandArgs } from "../../../src/cli/spec/repeat.ts";
 
 describe.each([
   ["test", (line: string) => parseTestArgs(line.split(" "))],

@@ -7,11 +7,11 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LIBRARY } from "../../../src/cli/library.ts";
-import { openBackend } from "../../../src/tester/backends.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
-import { completeSpec } from "../../../src/tester/spec.ts";
-import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
-import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+import { openBackend } from "../../../src/harness/backends.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
+import { completeSpec } from "../../../src/harness/spec.ts";
+import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
+import { completeOptions } from "../../../src/harness/workloads/test-options.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 
 const directory = emptyDirectory();

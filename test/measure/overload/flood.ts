@@ -3,7 +3,7 @@
  * the node processes itself, without the test harness.
  */
 
-import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";
+import { quantile } from "../../../src/harness/checkers/sets/set-full.ts";
 import { FIVE_NODES, init, line } from "../../support/messages.ts";
 import { Process, residentMib } from "../../support/process.ts";
 

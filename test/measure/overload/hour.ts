@@ -5,7 +5,7 @@
  */
 
 import { heapStats } from "bun:jsc";
-import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+import { completeOptions } from "../../../src/harness/workloads/test-options.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { BroadcastServer } from "../../../src/broadcast/server.ts";
 import { tree } from "../../../src/broadcast/strategies/tree.ts";

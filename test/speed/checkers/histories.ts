@@ -10,12 +10,12 @@ import {
   Keyword,
   SharedVector,
   type Edn,
-} from "../../../src/tester/history/edn.ts";
-import { compactOperation, type Operation } from "../../../src/tester/history/history.ts";
-import { ReadStore } from "../../../src/tester/history/reads.ts";
-import { HEALED } from "../../../src/tester/run/faults/kinds.ts";
-import { Random } from "../../../src/tester/run/random.ts";
-import { WORKLOADS, type WorkloadName } from "../../../src/tester/workloads/index.ts";
+} from "../../../src/harness/history/edn.ts";
+import { compactOperation, type Operation } from "../../../src/harness/history/history.ts";
+import { ReadStore } from "../../../src/harness/history/reads.ts";
+import { HEALED } from "../../../src/harness/run/faults/kinds.ts";
+import { Random } from "../../../src/harness/run/random.ts";
+import { WORKLOADS, type WorkloadName } from "../../../src/harness/workloads/index.ts";
 
 export const NODES: readonly string[] = ["n0", "n1", "n2", "n3", "n4"];
 export const CONCURRENCY = 10;

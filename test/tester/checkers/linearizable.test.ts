@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { compare, isEqual, type Edn } from "../../../src/tester/history/edn.ts";
-import { Random } from "../../../src/tester/run/random.ts";
+import { compare, isEqual, type Edn } from "../../../src/harness/history/edn.ts";
+import { Random } from "../../../src/harness/run/random.ts";
 import {
   checkRegister,
   type RegisterCall,
   type RegisterOperation,
   type RegisterVerdict,
-} from "../../../src/tester/checkers/linearizable.ts";
+} from "../../../src/harness/checkers/linearizable.ts";
 
 /** An operation without a completion time is indeterminate. */
 type Interval = readonly [invoked: number, completed?: number];

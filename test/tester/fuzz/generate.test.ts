@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { parseFuzzArgs, type FuzzCommand } from "../../../src/cli/fuzz/command.ts";
-import { toArgs } from "../../../src/tester/args.ts";
-import { unusualConditions } from "../../../src/tester/fuzz/conditions.ts";
-import { generateRun } from "../../../src/tester/fuzz/generate.ts";
-import { type RunSpec } from "../../../src/tester/spec.ts";
-import { CHALLENGES } from "../../../src/tester/verdict/challenge.ts";
-import { checkOptions } from "../../../src/tester/workloads/test-options.ts";
+import { toArgs } from "../../../src/harness/args.ts";
+import { unusualConditions } from "../../../src/harness/fuzz/conditions.ts";
+import { generateRun } from "../../../src/harness/fuzz/generate.ts";
+import { type RunSpec } from "../../../src/harness/spec.ts";
+import { CHALLENGES } from "../../../src/harness/verdict/challenge.ts";
+import { checkOptions } from "../../../src/harness/workloads/test-options.ts";
 import { parseSpec } from "../../support/spec.ts";
 
 function parse(line: string, ...args: readonly string[]): FuzzCommand {

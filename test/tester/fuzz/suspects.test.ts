@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { parseNodeArgs } from "../../../src/cli/node.ts";
-import { type Trial } from "../../../src/tester/pool/pool.ts";
+import { type Trial } from "../../../src/harness/pool/pool.ts";
 import { type Host, KV, Node } from "../../../src/index.ts";
-import { suspectsIn } from "../../../src/tester/fuzz/suspects.ts";
-import { decodeOutcome, encodeOutcome } from "../../../src/tester/pool/outcome-codec.ts";
+import { suspectsIn } from "../../../src/harness/fuzz/suspects.ts";
+import { decodeOutcome, encodeOutcome } from "../../../src/harness/pool/outcome-codec.ts";
 import { runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { makeNode as makeBuiltInNode } from "../../../src/broadcast/make-node.ts";
-import { formatResults } from "../../../src/tester/store/results.ts";
+import { formatResults } from "../../../src/harness/store/results.ts";
 
 type MakeNode = (host: Host) => Node;
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { HistoryError, type Operation } from "../../../src/tester/history/history.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
+import { HistoryError, type Operation } from "../../../src/harness/history/history.ts";
 import {
   pairCalls,
   inferConcurrency,
   formatProcess,
   scenarioProcess,
-} from "../../../src/tester/history/calls.ts";
+} from "../../../src/harness/history/calls.ts";
 import { parseShorthand, readHistory } from "../verdict/histories.ts";
 
 /**

@@ -24,7 +24,7 @@ import {
   toJson,
   writeEdn,
   type Edn,
-} from "../../../src/tester/history/edn.ts";
+} from "../../../src/harness/history/edn.ts";
 import { ANY_CHARACTER } from "../../support/any-character.ts";
 
 const name = fc

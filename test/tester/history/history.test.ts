@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { EdnError, Keyword } from "../../../src/tester/history/edn.ts";
-import { HistoryError, toEdnLine, toTextLine } from "../../../src/tester/history/history.ts";
+import { EdnError, Keyword } from "../../../src/harness/history/edn.ts";
+import { HistoryError, toEdnLine, toTextLine } from "../../../src/harness/history/history.ts";
 import { readHistory } from "../verdict/histories.ts";
 
 function recordedHistory(run: string): string {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { OverwriteDetector, type Overwrite } from "../../../src/tester/history/overwrites.ts";
-import { summarizeVerdict } from "../../../src/tester/verdict/summary.ts";
+import { OverwriteDetector, type Overwrite } from "../../../src/harness/history/overwrites.ts";
+import { summarizeVerdict } from "../../../src/harness/verdict/summary.ts";
 import { checkBroadcast, reasonTexts } from "../verdict/histories.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { GrowingList, SharedVector, writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
-import { valueIds, ReadStore, readToEdn } from "../../../src/tester/history/reads.ts";
+import { GrowingList, SharedVector, writeEdn, type Edn } from "../../../src/harness/history/edn.ts";
+import { valueIds, ReadStore, readToEdn } from "../../../src/harness/history/reads.ts";
 
 import fc from "../../support/properties.ts";
 

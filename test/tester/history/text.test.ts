@@ -5,7 +5,7 @@ import {
   shellQuote,
   formatValue,
   toSentence,
-} from "../../../src/tester/history/text.ts";
+} from "../../../src/harness/history/text.ts";
 
 describe("displaying untrusted text", () => {
   test("escapes control characters and bidi overrides", () => {

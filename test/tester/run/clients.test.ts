@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import { LIST, validateReply, RequestError } from "../../../src/tester/run/clients.ts";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { type PacketContent } from "../../../src/tester/run/network.ts";
-import { withExactNumbers } from "../../../src/tester/run/wire.ts";
+import { LIST, validateReply, RequestError } from "../../../src/harness/run/clients.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
+import { type PacketContent } from "../../../src/harness/run/network.ts";
+import { withExactNumbers } from "../../../src/harness/run/wire.ts";
 
 /** Validates `reply` as the reply to a `read` request. */
 function read(reply?: PacketContent): PacketContent | RequestError {

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { isClient } from "../../../src/node/message.ts";
-import { makeJitter } from "../../../src/tester/run/jitter.ts";
-import { simulate } from "../../../src/tester/simulate.ts";
-import { nodeNames } from "../../../src/tester/workloads/test-options.ts";
+import { makeJitter } from "../../../src/harness/run/jitter.ts";
+import { simulate } from "../../../src/harness/simulate.ts";
+import { nodeNames } from "../../../src/harness/workloads/test-options.ts";
 import { strategyNode } from "../node-programs.ts";
 
 /** Draws three random delays for n1. If `drawsForN2` is true, first draws one for n2. */

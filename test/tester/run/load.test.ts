@@ -1,14 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { isClientOperation, type Operation } from "../../../src/tester/history/history.ts";
+import { isClientOperation, type Operation } from "../../../src/harness/history/history.ts";
 import { readHistory } from "../verdict/histories.ts";
-import { Workers } from "../../../src/tester/run/load.ts";
+import { Workers } from "../../../src/harness/run/load.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
+} from "../../../src/harness/workloads/test-options.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { strategyNode } from "../node-programs.ts";
 

@@ -5,8 +5,8 @@ import {
   sampleLatencyMs,
   LATENCY_DISTRIBUTIONS,
   type LatencyDistribution,
-} from "../../../src/tester/run/network.ts";
-import { Random } from "../../../src/tester/run/random.ts";
+} from "../../../src/harness/run/network.ts";
+import { Random } from "../../../src/harness/run/random.ts";
 import { testNetwork } from "./test-network.ts";
 
 function cuts(receiver: string, ...sources: string[]): FaultEffect {

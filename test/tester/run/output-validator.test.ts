@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { completeOptions, type TestOptions } from "../../../src/harness/workloads/test-options.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
 

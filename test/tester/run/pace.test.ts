@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
 import {
   describeLag,
   estimatePace,
   paceToEdn,
   LoadSchedule,
-} from "../../../src/tester/run/pace.ts";
-import { Random } from "../../../src/tester/run/random.ts";
+} from "../../../src/harness/run/pace.ts";
+import { Random } from "../../../src/harness/run/random.ts";
 
 /** A schedule of 10 operations per second for 10 s. */
 function makeSchedule(): LoadSchedule {

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { ednMap, Float, Keyword } from "../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
+import { ednMap, Float, Keyword } from "../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
 import {
   makeProgress,
   type Progress,
   type ProgressOptions,
-} from "../../../src/tester/run/progress.ts";
+} from "../../../src/cli/run/progress.ts";
 import { until } from "../../support/waiting.ts";
 
 const SILENT: ProgressOptions = {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { Random } from "../../../src/tester/run/random.ts";
+import { Random } from "../../../src/harness/run/random.ts";
 
 function wrap(value: bigint): bigint {
   return value & 0xffff_ffffn;

@@ -1,18 +1,18 @@
 import { describe, expect, test } from "bun:test";
 import { Node } from "../../../src/node/node.ts";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { FAULTS } from "../../../src/tester/run/faults/kinds.ts";
-import { toEdnLine, operationValue, type Operation } from "../../../src/tester/history/history.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
+import { FAULTS } from "../../../src/harness/run/faults/kinds.ts";
+import { toEdnLine, operationValue, type Operation } from "../../../src/harness/history/history.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../src/tester/workloads/test-options.ts";
-import { type RunObserver, type Phase } from "../../../src/tester/run/observer.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
-import { STORM_MESSAGES } from "../../../src/tester/run/storm.ts";
+} from "../../../src/harness/workloads/test-options.ts";
+import { type RunObserver, type Phase } from "../../../src/harness/run/observer.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
+import { STORM_MESSAGES } from "../../../src/harness/run/storm.ts";
 import { runVirtual } from "../../support/runs.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import {
   reply,
   echoNode,

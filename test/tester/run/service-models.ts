@@ -5,8 +5,8 @@
  */
 
 import { isObject } from "../../../src/node/json.ts";
-import { type PacketContent } from "../../../src/tester/run/network.ts";
-import { withExactNumbers } from "../../../src/tester/run/wire.ts";
+import { type PacketContent } from "../../../src/harness/run/network.ts";
+import { withExactNumbers } from "../../../src/harness/run/wire.ts";
 
 export type State = ReadonlyMap<string, string>;
 

@@ -2,13 +2,13 @@ import fc from "../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { type ServiceName } from "../../../src/node/services.ts";
-import { completeOptions, nodeNames } from "../../../src/tester/workloads/test-options.ts";
+import { completeOptions, nodeNames } from "../../../src/harness/workloads/test-options.ts";
 import {
   type RandomInt,
   type Service,
   addServices,
   SERVICES,
-} from "../../../src/tester/run/services.ts";
+} from "../../../src/harness/run/services.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { interceptAll } from "../node-programs.ts";
 import { testNetwork } from "./test-network.ts";

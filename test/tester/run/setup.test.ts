@@ -1,16 +1,16 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { readHistory } from "../verdict/histories.ts";
-import { TOPOLOGIES } from "../../../src/tester/run/options.ts";
+import { TOPOLOGIES } from "../../../src/harness/run/options.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
+} from "../../../src/harness/workloads/test-options.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { parseMessageLine } from "../../../src/tester/run/wire.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { parseMessageLine } from "../../../src/harness/run/wire.ts";
 import { reply, strategyNode, interceptAll, interceptRequests } from "../node-programs.ts";
 
 /** The lines that a node received in the recorded Maelstrom run grid-5. */

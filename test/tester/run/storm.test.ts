@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { StormDiagnosis } from "../../../src/tester/run/storm.ts";
+import { StormDiagnosis } from "../../../src/harness/run/storm.ts";
 
 type Batch = [count: number, dest: string, type: unknown, inReplyTo?: number];
 

@@ -4,8 +4,8 @@ import {
   Network,
   type NetworkOptions,
   type PacketContent,
-} from "../../../src/tester/run/network.ts";
-import { VirtualClock } from "../../../src/tester/run/time.ts";
+} from "../../../src/harness/run/network.ts";
+import { VirtualClock } from "../../../src/harness/run/time.ts";
 
 interface TestNetwork extends Network {
   at(timeMs: number, action: () => void): void;

@@ -1,7 +1,7 @@
 import { describe, expect, spyOn, test } from "bun:test";
-import { engine as browser } from "../../../src/tester/run/engine.browser.ts";
-import { engine as bun } from "../../../src/tester/run/engine.bun.ts";
-import { RealClock, VirtualClock } from "../../../src/tester/run/time.ts";
+import { engine as browser } from "../../../src/harness/run/engine.browser.ts";
+import { engine as bun } from "../../../src/harness/run/engine.bun.ts";
+import { RealClock, VirtualClock } from "../../../src/harness/run/time.ts";
 
 describe("VirtualClock", () => {
   test("fires timers in time order, breaking ties by scheduling order", async () => {

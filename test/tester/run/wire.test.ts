@@ -1,6 +1,6 @@
 import fc from "../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
-import { fromJson, SharedVector, writeEdn } from "../../../src/tester/history/edn.ts";
+import { fromJson, SharedVector, writeEdn } from "../../../src/harness/history/edn.ts";
 import {
   InvalidLineError,
   makeMessageParser,
@@ -9,7 +9,7 @@ import {
   parseFirstValue,
   formatLine,
   withExactNumbers,
-} from "../../../src/tester/run/wire.ts";
+} from "../../../src/harness/run/wire.ts";
 
 const EXTRA_TEXT =
   "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +

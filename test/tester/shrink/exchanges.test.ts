@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { type PacketContent } from "../../../src/tester/run/network.ts";
-import { type NetworkEvent } from "../../../src/tester/run/recording.ts";
-import { findExchanges } from "../../../src/tester/shrink/exchanges.ts";
+import { type PacketContent } from "../../../src/harness/run/network.ts";
+import { type NetworkEvent } from "../../../src/harness/run/recording.ts";
+import { findExchanges } from "../../../src/harness/shrink/exchanges.ts";
 
 type Message = readonly [timeMs: number, src: string, dest: string, content: PacketContent];
 

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { parseScenario } from "../../../src/tester/run/faults/scenario.ts";
-import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { failuresIn, isSameFailure } from "../../../src/tester/shrink/failure.ts";
-import { type Failure } from "../../../src/tester/workloads/failure.ts";
-import { checkRun } from "../../../src/tester/verdict/checked-run.ts";
+import { parseScenario } from "../../../src/harness/run/faults/scenario.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { failuresIn, isSameFailure } from "../../../src/harness/shrink/failure.ts";
+import { type Failure } from "../../../src/harness/workloads/failure.ts";
+import { checkRun } from "../../../src/harness/verdict/checked-run.ts";
 import { runVirtual } from "../../support/runs.ts";
-import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
+import { completeOptions, type TestOptions } from "../../../src/harness/workloads/test-options.ts";
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../../src/examples/registers.ts";
 import { parseShorthand } from "../verdict/histories.ts";

@@ -8,21 +8,21 @@ import { makeNode as makeCounter } from "../../../src/examples/counter-gossip.ts
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLists } from "../../../src/examples/lists.ts";
 import { makeNode as makeLog } from "../../../src/examples/log.ts";
-import { toArgs } from "../../../src/tester/args.ts";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
-import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
-import { lastStepMs, toSpec } from "../../../src/tester/shrink/plan.ts";
-import { planFromHistory } from "../../../src/tester/shrink/recorded-plan.ts";
-import { REDUCTIONS } from "../../../src/tester/shrink/reductions.ts";
-import { excerpts, guesses } from "../../../src/tester/shrink/starting-points.ts";
-import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
+import { toArgs } from "../../../src/harness/args.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
+import { extractFaults } from "../../../src/harness/run/faults/fault-records.ts";
+import { lastStepMs, toSpec } from "../../../src/harness/shrink/plan.ts";
+import { planFromHistory } from "../../../src/harness/shrink/recorded-plan.ts";
+import { REDUCTIONS } from "../../../src/harness/shrink/reductions.ts";
+import { excerpts, guesses } from "../../../src/harness/shrink/starting-points.ts";
+import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
 import { runVirtual } from "../../support/runs.ts";
 import {
   checkOptions,
   completeOptions,
   nodeNames,
-} from "../../../src/tester/workloads/test-options.ts";
+} from "../../../src/harness/workloads/test-options.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { strategyNode } from "../node-programs.ts";
 

@@ -1,12 +1,12 @@
 /** Tests how the shrinker finds a failure's cause in the nodes' requests to a key-value service. */
 
 import { describe, expect, test } from "bun:test";
-import { type PacketContent } from "../../../src/tester/run/network.ts";
-import { type Exchange } from "../../../src/tester/shrink/exchanges.ts";
-import { type Failure } from "../../../src/tester/workloads/failure.ts";
-import { type Plan } from "../../../src/tester/shrink/plan.ts";
-import { serviceCause, type Cause } from "../../../src/tester/shrink/service-cause.ts";
-import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+import { type PacketContent } from "../../../src/harness/run/network.ts";
+import { type Exchange } from "../../../src/harness/shrink/exchanges.ts";
+import { type Failure } from "../../../src/harness/workloads/failure.ts";
+import { type Plan } from "../../../src/harness/shrink/plan.ts";
+import { serviceCause, type Cause } from "../../../src/harness/shrink/service-cause.ts";
+import { completeOptions } from "../../../src/harness/workloads/test-options.ts";
 
 function exchange(
   src: string,

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { type NetworkEvent } from "../../../src/tester/run/recording.ts";
-import { type Failure } from "../../../src/tester/workloads/failure.ts";
-import { setCause } from "../../../src/tester/shrink/set-cause.ts";
+import { type NetworkEvent } from "../../../src/harness/run/recording.ts";
+import { type Failure } from "../../../src/harness/workloads/failure.ts";
+import { setCause } from "../../../src/harness/shrink/set-cause.ts";
 
 const MISSING: Failure = {
   kind: "missing",

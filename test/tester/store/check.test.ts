@@ -1,13 +1,13 @@
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
 import { describe, expect, test } from "bun:test";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BrokenInput, checkFile, type CheckedFile } from "../../../src/tester/store/check.ts";
-import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
-import { formatRun } from "../../../src/tester/store/run-json.ts";
-import { type Validity } from "../../../src/tester/checkers/validity.ts";
+import { BrokenInput, checkFile, type CheckedFile } from "../../../src/harness/store/check.ts";
+import { type StoredRun } from "../../../src/harness/verdict/checked-run.ts";
+import { formatRun } from "../../../src/harness/store/run-json.ts";
+import { type Validity } from "../../../src/harness/checkers/validity.ts";
 import { directoryFactory, RUN } from "./runs.ts";
-import { EdnMap, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import { EdnMap, readEdn, writeEdn } from "../../../src/harness/history/edn.ts";
 
 const makeDirectory = directoryFactory();
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { makeJournal, type EventJournal } from "../../../src/tester/store/journal.ts";
-import { type Packet } from "../../../src/tester/run/network.ts";
+import { makeJournal, type EventJournal } from "../../../src/harness/store/journal.ts";
+import { type Packet } from "../../../src/harness/run/network.ts";
 
 function packet(body: string, names: Partial<Packet> = {}): Packet {
   const content: Record<string, unknown> = JSON.parse(body);

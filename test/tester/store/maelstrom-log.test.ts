@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { parseTestOptions, parseAbnormalEnd } from "../../../src/tester/store/maelstrom-log.ts";
+import { parseTestOptions, parseAbnormalEnd } from "../../../src/harness/store/maelstrom-log.ts";
 
 const PREAMBLE = `2026-01-01 12:00:00,000{GMT}	INFO	[jepsen test runner] jepsen.core: Running test
 2026-01-01 12:00:20,000{GMT}	INFO	[node n1] maelstrom.process: Test crashed!

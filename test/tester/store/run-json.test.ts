@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
-import { formatRun, parseRun } from "../../../src/tester/store/run-json.ts";
+import { type StoredRun } from "../../../src/harness/verdict/checked-run.ts";
+import { formatRun, parseRun } from "../../../src/harness/store/run-json.ts";
 
 const RUN: StoredRun = {
   end: "violation",

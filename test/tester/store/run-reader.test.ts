@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { symlinkSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { findRun, readRunMetadata } from "../../../src/tester/store/run-reader.ts";
-import { formatRun } from "../../../src/tester/store/run-json.ts";
+import { findRun, readRunMetadata } from "../../../src/harness/store/run-reader.ts";
+import { formatRun } from "../../../src/harness/store/run-json.ts";
 import { directoryFactory, RUN } from "./runs.ts";
 
 const makeDirectory = directoryFactory();

@@ -7,9 +7,9 @@ import {
   readlinkSync,
   symlinkSync,
 } from "node:fs";
-import { type Operation } from "../../../src/tester/history/history.ts";
-import { Store } from "../../../src/tester/store/run-writer.ts";
-import { TextFile } from "../../../src/tester/store/text-file.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
+import { Store } from "../../../src/harness/store/run-writer.ts";
+import { TextFile } from "../../../src/harness/store/text-file.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { RUN } from "./runs.ts";
 

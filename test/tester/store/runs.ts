@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
+import { type StoredRun } from "../../../src/harness/verdict/checked-run.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
 /**

@@ -8,7 +8,7 @@ import {
   readText,
   readUtf8,
   replaceText,
-} from "../../../src/tester/store/text-file.ts";
+} from "../../../src/harness/store/text-file.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
 const directory = sharedDirectory();

@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
 import {
   CHALLENGES,
   checkChallenge,
   type ChallengeVerdict,
-} from "../../../src/tester/verdict/challenge.ts";
+} from "../../../src/harness/verdict/challenge.ts";
 import { checkBroadcast } from "./histories.ts";
-import { Keyword, writeEdn } from "../../../src/tester/history/edn.ts";
+import { Keyword, writeEdn } from "../../../src/harness/history/edn.ts";
 
 test("lists every Gossip Glomers challenge in order", () => {
   const names = CHALLENGES.map(({ name }) => name).join(" ");

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { Node } from "../../../src/node/node.ts";
-import { toEdnLine } from "../../../src/tester/history/history.ts";
-import { checkFile } from "../../../src/tester/store/check.ts";
-import { formatRun } from "../../../src/tester/store/run-json.ts";
-import { summarizeVerdict, type Summary } from "../../../src/tester/verdict/summary.ts";
-import { checkHistory, type CheckOptions } from "../../../src/tester/verdict/verdict.ts";
-import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+import { toEdnLine } from "../../../src/harness/history/history.ts";
+import { checkFile } from "../../../src/harness/store/check.ts";
+import { formatRun } from "../../../src/harness/store/run-json.ts";
+import { summarizeVerdict, type Summary } from "../../../src/harness/verdict/summary.ts";
+import { checkHistory, type CheckOptions } from "../../../src/harness/verdict/verdict.ts";
+import { completeOptions } from "../../../src/harness/workloads/test-options.ts";
 import { runTrial, runVirtual } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { directoryFactory } from "../store/runs.ts";

@@ -1,21 +1,21 @@
 /** Helpers for checker tests: a shorthand for histories, and accessors for verdicts. */
 
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
 import {
   checkHistory,
   type CheckOptions,
   type Verdict,
-} from "../../../src/tester/verdict/verdict.ts";
+} from "../../../src/harness/verdict/verdict.ts";
 import {
   EdnMap,
   getItems,
   Keyword,
   readAllEdn,
   writeEdn,
-} from "../../../src/tester/history/edn.ts";
-import { type WorkloadVerdict } from "../../../src/tester/checkers/checker.ts";
-import { type WorkloadName } from "../../../src/tester/workloads/index.ts";
-import { toOperation, type Operation } from "../../../src/tester/history/history.ts";
+} from "../../../src/harness/history/edn.ts";
+import { type WorkloadVerdict } from "../../../src/harness/checkers/checker.ts";
+import { type WorkloadName } from "../../../src/harness/workloads/index.ts";
+import { toOperation, type Operation } from "../../../src/harness/history/history.ts";
 
 /**
  * Parses a shorthand history with one `process type f value` entry per line.

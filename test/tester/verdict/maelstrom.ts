@@ -10,8 +10,8 @@
  */
 
 import { readFileSync } from "node:fs";
-import { HistoryError } from "../../../src/tester/history/history.ts";
-import { WORKLOAD_NAMES } from "../../../src/tester/workloads/index.ts";
+import { HistoryError } from "../../../src/harness/history/history.ts";
+import { WORKLOAD_NAMES } from "../../../src/harness/workloads/index.ts";
 import { checkWorkload, parseShorthand } from "./histories.ts";
 
 const PATH = `${import.meta.dir}/../../recorded/maelstrom/drawn.txt.zst`;

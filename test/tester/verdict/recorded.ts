@@ -12,8 +12,8 @@ import {
   readAllEdn,
   writeEdn,
   type Edn,
-} from "../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
+} from "../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
 import { readHistory } from "./histories.ts";
 
 export interface Recorded {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
-import { type AvailabilityGoal } from "../../../src/tester/verdict/stats.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
+import { type AvailabilityGoal } from "../../../src/harness/verdict/stats.ts";
 import { checkBroadcast } from "./histories.ts";
 
 function statsEdn(lines: string): string {

@@ -1,16 +1,16 @@
 import { describe, expect, test } from "bun:test";
 import { formatSummary } from "../../../src/cli/text.ts";
-import { type MetricId } from "../../../src/tester/checkers/checker.ts";
-import { EdnMap, Keyword, type Edn } from "../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
-import { formatRanges } from "../../../src/tester/history/text.ts";
-import { type MessageCounts, type NetCounts } from "../../../src/tester/run/network.ts";
-import { summarizeVerdict } from "../../../src/tester/verdict/summary.ts";
+import { type MetricId } from "../../../src/harness/checkers/checker.ts";
+import { EdnMap, Keyword, type Edn } from "../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
+import { formatRanges } from "../../../src/harness/history/text.ts";
+import { type MessageCounts, type NetCounts } from "../../../src/harness/run/network.ts";
+import { summarizeVerdict } from "../../../src/harness/verdict/summary.ts";
 import {
   checkHistory,
   type CheckOptions,
   type Verdict,
-} from "../../../src/tester/verdict/verdict.ts";
+} from "../../../src/harness/verdict/verdict.ts";
 import { parseShorthand, checkBroadcast, reasonTexts } from "./histories.ts";
 
 /** Builds a history with a single client. Consecutive entries are 50 ms apart. */

@@ -1,8 +1,8 @@
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
 import { describe, expect, test } from "bun:test";
-import { type NetCounts } from "../../../src/tester/run/network.ts";
-import { mergeValidity } from "../../../src/tester/checkers/validity.ts";
-import { readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import { type NetCounts } from "../../../src/harness/run/network.ts";
+import { mergeValidity } from "../../../src/harness/checkers/validity.ts";
+import { readEdn, writeEdn } from "../../../src/harness/history/edn.ts";
 import { resultField, checkBroadcast } from "./histories.ts";
 
 function exception(name: string): string {

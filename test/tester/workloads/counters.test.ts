@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { getItems, toMapKey, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import { getItems, toMapKey, readEdn, writeEdn } from "../../../src/harness/history/edn.ts";
 import {
   checkWorkload,
   parseShorthand,

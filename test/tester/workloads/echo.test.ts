@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { verdictToEdn } from "../../../src/tester/store/results.ts";
-import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
+import { verdictToEdn } from "../../../src/harness/store/results.ts";
+import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
 import { parseShorthand } from "../verdict/histories.ts";
 
 /** Checks a history. Returns the echo checker's result as EDN, followed by the overall validity. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readHistory } from "../verdict/histories.ts";
-import { inferWorkload } from "../../../src/tester/workloads/index.ts";
+import { inferWorkload } from "../../../src/harness/workloads/index.ts";
 
 /**
  * Infers the workload from `type f value` lines. Returns the workload's name, or the error message.

@@ -1,18 +1,18 @@
 import { describe, expect, test } from "bun:test";
 import { isObject } from "../../../src/node/json.ts";
-import { validateReply, RequestError } from "../../../src/tester/run/clients.ts";
-import { writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
-import { Random } from "../../../src/tester/run/random.ts";
-import { withExactNumbers } from "../../../src/tester/run/wire.ts";
-import { KafkaClient, makeKafkaGenerator } from "../../../src/tester/workloads/kafka.ts";
+import { validateReply, RequestError } from "../../../src/harness/run/clients.ts";
+import { writeEdn, type Edn } from "../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../src/harness/history/history.ts";
+import { Random } from "../../../src/harness/run/random.ts";
+import { withExactNumbers } from "../../../src/harness/run/wire.ts";
+import { KafkaClient, makeKafkaGenerator } from "../../../src/harness/workloads/kafka.ts";
 import { checkWorkload, anomalyTypes } from "../verdict/histories.ts";
 import {
   type SendRequest,
   type Caller,
   type Invocation,
-} from "../../../src/tester/run/runnable-workload.ts";
-import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
+} from "../../../src/harness/run/runnable-workload.ts";
+import { DEFAULT_OPTIONS } from "../../../src/harness/workloads/test-options.ts";
 
 function toEntries(value: unknown): [string, unknown][] {
   if (!isObject(value)) throw new Error(`Expected an object, got ${JSON.stringify(value)}`);

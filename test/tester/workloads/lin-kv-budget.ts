@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "bun:test";
-import { Random } from "../../../src/tester/run/random.ts";
+import { Random } from "../../../src/harness/run/random.ts";
 import { checkWorkload, parseShorthand } from "../verdict/histories.ts";
 
 test("returns unknown if there are too many orderings to search", () => {

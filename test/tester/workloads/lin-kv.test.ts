@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../src/tester/history/edn.ts";
+import { writeEdn } from "../../../src/harness/history/edn.ts";
 import {
   checkWorkload,
   parseShorthand,

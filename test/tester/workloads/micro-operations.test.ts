@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { Random } from "../../../src/tester/run/random.ts";
-import { makeMicroOpGenerator } from "../../../src/tester/workloads/micro-operations.ts";
+import { Random } from "../../../src/harness/run/random.ts";
+import { makeMicroOpGenerator } from "../../../src/harness/workloads/micro-operations.ts";
 
 test("writes 1, 2, 3, … to each key, and replaces a key that reaches maxWritesPerKey", () => {
   const next = makeMicroOpGenerator(new Random(1, "keys"), { keyCount: 3, maxWritesPerKey: 4 });

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { nthTest, parseTestArgs } from "../../../src/cli/test/command.ts";
+import { nthTest, parseTestArgs } from "../../../src/cli/spec/parse.ts";
 import { Node } from "../../../src/node/node.ts";
-import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
+import { extractFaults } from "../../../src/harness/run/faults/fault-records.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
-import { findPartitioningSeed, partitionsNetwork } from "../../../src/tester/workloads/seeds.ts";
-import { type TestOptions } from "../../../src/tester/workloads/test-options.ts";
+import { findPartitioningSeed, partitionsNetwork } from "../../../src/harness/workloads/seeds.ts";
+import { type TestOptions } from "../../../src/harness/workloads/test-options.ts";
 
 /** Runs the nemesis without any load, and returns the total duration of the partitions. */
 async function measurePartitionsMs(options: TestOptions): Promise<number> {

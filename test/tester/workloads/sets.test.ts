@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
-import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../src/tester/run/outcome.ts";
+import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
+import { completeOptions, type TestOptions } from "../../../src/harness/workloads/test-options.ts";
+import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { type Host } from "../../../src/node/host.ts";

@@ -3,7 +3,7 @@ import {
   completeOptions,
   DEFAULT_OPTIONS,
   nodeNames,
-} from "../../../src/tester/workloads/test-options.ts";
+} from "../../../src/harness/workloads/test-options.ts";
 
 test("fills in Maelstrom's defaults, with one worker per node", () => {
   expect(completeOptions({})).toEqual(DEFAULT_OPTIONS);

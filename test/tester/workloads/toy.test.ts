@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
-import { inProcessBackend } from "../../../src/tester/clusters/in-process/backend.ts";
-import { execute, type RunResult } from "../../../src/tester/execute.ts";
-import { fuzz, type FuzzResult } from "../../../src/tester/fuzz/fuzz.ts";
-import { makeSearchSpace } from "../../../src/tester/fuzz/space.ts";
-import { type Trial } from "../../../src/tester/pool/pool.ts";
-import { failuresIn } from "../../../src/tester/shrink/failure.ts";
-import { shrink } from "../../../src/tester/shrink/shrink.ts";
-import { completeSpec } from "../../../src/tester/spec.ts";
-import { getWorkload, registerWorkload } from "../../../src/tester/workloads/index.ts";
+import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
+import { execute, type RunResult } from "../../../src/harness/execute.ts";
+import { fuzz, type FuzzResult } from "../../../src/harness/fuzz/fuzz.ts";
+import { makeSearchSpace } from "../../../src/harness/fuzz/space.ts";
+import { type Trial } from "../../../src/harness/pool/pool.ts";
+import { failuresIn } from "../../../src/harness/shrink/failure.ts";
+import { shrink } from "../../../src/harness/shrink/shrink.ts";
+import { completeSpec } from "../../../src/harness/spec.ts";
+import { getWorkload, registerWorkload } from "../../../src/harness/workloads/index.ts";
 import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 import { TOY, TOY_WORKLOAD, toyNode } from "./toy.ts";
 

@@ -5,12 +5,12 @@
  */
 
 import { type Host, Node } from "../../../src/index.ts";
-import { ednMap, toMapKey } from "../../../src/tester/history/edn.ts";
-import { formatValue } from "../../../src/tester/history/text.ts";
-import { type Invocation } from "../../../src/tester/run/runnable-workload.ts";
-import { safetyFailure } from "../../../src/tester/workloads/failure.ts";
-import { registerWorkload, type WorkloadName } from "../../../src/tester/workloads/index.ts";
-import { request, type Workload } from "../../../src/tester/workloads/workload.ts";
+import { ednMap, toMapKey } from "../../../src/harness/history/edn.ts";
+import { formatValue } from "../../../src/harness/history/text.ts";
+import { type Invocation } from "../../../src/harness/run/runnable-workload.ts";
+import { safetyFailure } from "../../../src/harness/workloads/failure.ts";
+import { registerWorkload, type WorkloadName } from "../../../src/harness/workloads/index.ts";
+import { request, type Workload } from "../../../src/harness/workloads/workload.ts";
 
 function takeTicket(key: string): Invocation {
   const expects = { payload: "ticket" };

@@ -5,7 +5,7 @@ import {
   toMapKey,
   readEdn,
   writeEdn,
-} from "../../../src/tester/history/edn.ts";
+} from "../../../src/harness/history/edn.ts";
 import {
   checkWorkload,
   parseShorthand,

@@ -1,13 +1,13 @@
 /** Runs each workload end to end in virtual time, against both correct and buggy nodes. */
 
 import { describe, expect, test } from "bun:test";
-import { checkHistory, type Verdict } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory, type Verdict } from "../../../src/harness/verdict/verdict.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../src/tester/workloads/test-options.ts";
-import { toEdnLine } from "../../../src/tester/history/history.ts";
+} from "../../../src/harness/workloads/test-options.ts";
+import { toEdnLine } from "../../../src/harness/history/history.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { RpcError } from "../../../src/node/errors.ts";
 import { type NodeProgram, type Host } from "../../../src/node/host.ts";

@@ -7,7 +7,7 @@ import {
   workloadResults,
   anomalyTypes,
 } from "../../verdict/histories.ts";
-import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
+import { type WorkloadVerdict } from "../../../../src/harness/checkers/checker.ts";
 import {
   EdnMap,
   EdnSet,
@@ -19,8 +19,8 @@ import {
   readAllEdn,
   writeEdn,
   type Edn,
-} from "../../../../src/tester/history/edn.ts";
-import { toOperation } from "../../../../src/tester/history/history.ts";
+} from "../../../../src/harness/history/edn.ts";
+import { toOperation } from "../../../../src/harness/history/history.ts";
 
 const RECORDED = `${import.meta.dir}/../../../recorded/kafka`;
 

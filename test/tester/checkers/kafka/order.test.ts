@@ -1,15 +1,15 @@
 import { describe, expect, test } from "bun:test";
-import { EdnMap, EdnSet, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
-import { Random } from "../../../../src/tester/run/random.ts";
-import { pairCalls, isCompleted } from "../../../../src/tester/history/calls.ts";
-import { findCycles } from "../../../../src/tester/checkers/kafka/order.ts";
+import { EdnMap, EdnSet, Keyword, type Edn } from "../../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
+import { pairCalls, isCompleted } from "../../../../src/harness/history/calls.ts";
+import { findCycles } from "../../../../src/harness/checkers/kafka/order.ts";
 import {
   isSendOrPoll,
   parseKafkaOperations,
   getMessages,
   type KafkaOperation,
-} from "../../../../src/tester/checkers/kafka/log.ts";
+} from "../../../../src/harness/checkers/kafka/log.ts";
 
 const OUTCOMES = ["ok", "ok", "ok", "info", "fail"] as const;
 

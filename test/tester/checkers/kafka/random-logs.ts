@@ -3,9 +3,9 @@
  * injected bug. The checker must accept a correct service's histories and detect each injected bug.
  */
 
-import { EdnMap, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
-import { Random } from "../../../../src/tester/run/random.ts";
+import { EdnMap, Keyword, type Edn } from "../../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
 
 export const BUGS = [
   "lost-write",

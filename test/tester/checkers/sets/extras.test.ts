@@ -1,7 +1,7 @@
-import { type CheckOptions, type Verdict } from "../../../../src/tester/verdict/verdict.ts";
+import { type CheckOptions, type Verdict } from "../../../../src/harness/verdict/verdict.ts";
 import { describe, expect, test } from "bun:test";
 import { resultField, checkBroadcast, reasonTexts } from "../../verdict/histories.ts";
-import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
+import { summarizeVerdict } from "../../../../src/harness/verdict/summary.ts";
 
 /**
  * A history in which both nodes return the value 1, and then `victims` are killed. Each node's next

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { type CheckOptions } from "../../../../src/tester/verdict/verdict.ts";
+import { type CheckOptions } from "../../../../src/harness/verdict/verdict.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 describe("convergence time after a heal", () => {

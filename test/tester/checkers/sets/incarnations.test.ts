@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
-import { type Edn } from "../../../../src/tester/history/edn.ts";
+import { type Edn } from "../../../../src/harness/history/edn.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../../src/tester/workloads/test-options.ts";
-import { getElements } from "../../../../src/tester/checkers/sets/set-full.ts";
-import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
+} from "../../../../src/harness/workloads/test-options.ts";
+import { getElements } from "../../../../src/harness/checkers/sets/set-full.ts";
+import { checkHistory } from "../../../../src/harness/verdict/verdict.ts";
 import { runVirtual } from "../../../support/runs.ts";
 import { strategyNode } from "../../node-programs.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";

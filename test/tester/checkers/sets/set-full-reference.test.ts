@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
+import { checkHistory } from "../../../../src/harness/verdict/verdict.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
 import { resultField, readHistory } from "../../verdict/histories.ts";
 
 import fc from "../../../support/properties.ts";

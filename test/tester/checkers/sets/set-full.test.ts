@@ -1,6 +1,6 @@
-import { verdictToEdn } from "../../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../../src/harness/store/results.ts";
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../../src/tester/history/edn.ts";
+import { writeEdn } from "../../../../src/harness/history/edn.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 function checkOutcomes(lines: string): Record<string, string> {

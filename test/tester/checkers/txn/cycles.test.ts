@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
-import { Random } from "../../../../src/tester/run/random.ts";
-import { findWitnesses } from "../../../../src/tester/checkers/txn/cycles.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
+import { findWitnesses } from "../../../../src/harness/checkers/txn/cycles.ts";
 import {
   Graph,
   EDGE_TYPES,
   cyclicComponents,
   type EdgeType,
-} from "../../../../src/tester/checkers/txn/graph.ts";
-import { violatedModels } from "../../../../src/tester/checkers/txn/models.ts";
+} from "../../../../src/harness/checkers/txn/graph.ts";
+import { violatedModels } from "../../../../src/harness/checkers/txn/models.ts";
 
 type Edge = readonly [source: number, target: number, edgeType: EdgeType];
 

@@ -11,9 +11,9 @@
  * At every level, a transaction sees its own writes.
  */
 
-import { Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
-import { type Random } from "../../../../src/tester/run/random.ts";
+import { Keyword, type Edn } from "../../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
+import { type Random } from "../../../../src/harness/run/random.ts";
 
 export const LEVELS = [
   "read-uncommitted",

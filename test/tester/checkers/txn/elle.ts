@@ -7,8 +7,8 @@
  * Exits with status 1 if any verdict differs.
  */
 
-import { type EdnMap, writeEdn } from "../../../../src/tester/history/edn.ts";
-import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
+import { type EdnMap, writeEdn } from "../../../../src/harness/history/edn.ts";
+import { parseModels } from "../../../../src/harness/checkers/txn/models.ts";
 import { checkWorkload, workloadResults } from "../../verdict/histories.ts";
 import { recordedRuns, type RecordedCase, type TransactionWorkload } from "./recorded.ts";
 

@@ -4,7 +4,7 @@ import {
   modelBoundary,
   forbiddenBy,
   parseModels,
-} from "../../../../src/tester/checkers/txn/models.ts";
+} from "../../../../src/harness/checkers/txn/models.ts";
 
 describe("parseModels", () => {
   test("accepts commas, spaces and aliases", () => {

@@ -11,12 +11,12 @@ import {
   toMapKey,
   readEdn,
   type Edn,
-} from "../../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
-import { Random } from "../../../../src/tester/run/random.ts";
-import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
+} from "../../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
+import { type WorkloadVerdict } from "../../../../src/harness/checkers/checker.ts";
 import { checkWorkload, anomalyTypes } from "../../verdict/histories.ts";
-import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
+import { parseModels } from "../../../../src/harness/checkers/txn/models.ts";
 import { LEVELS, generateHistory, type Level } from "./database.ts";
 import { ANOMALY_FIXTURES, type AnomalyFixture } from "./anomaly-fixtures.ts";
 

@@ -10,8 +10,8 @@ import {
   getItems,
   readAllEdn,
   type Edn,
-} from "../../../../src/tester/history/edn.ts";
-import { toOperation, type Operation } from "../../../../src/tester/history/history.ts";
+} from "../../../../src/harness/history/edn.ts";
+import { toOperation, type Operation } from "../../../../src/harness/history/history.ts";
 
 export type TransactionWorkload = "txn-list-append" | "txn-rw-register";
 

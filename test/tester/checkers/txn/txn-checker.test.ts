@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../../src/tester/history/edn.ts";
-import { HistoryError } from "../../../../src/tester/history/history.ts";
-import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
+import { writeEdn } from "../../../../src/harness/history/edn.ts";
+import { HistoryError } from "../../../../src/harness/history/history.ts";
+import { parseModels } from "../../../../src/harness/checkers/txn/models.ts";
 import { checkWorkload, parseShorthand, workloadResults } from "../../verdict/histories.ts";
 import { type TransactionWorkload } from "./recorded.ts";
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { parseShorthand } from "../../verdict/histories.ts";
-import { writeEdn } from "../../../../src/tester/history/edn.ts";
+import { writeEdn } from "../../../../src/harness/history/edn.ts";
 import {
   extractFaults,
   computeFaultTotals,
   faultTotalsToEdn,
   type FaultTotal,
-} from "../../../../src/tester/run/faults/fault-records.ts";
+} from "../../../../src/harness/run/faults/fault-records.ts";
 
 /**
  * Extracts the faults from a history written in shorthand, and formats each as a string.

@@ -8,10 +8,10 @@ import {
   PARTITION_KINDS,
   type PartitionKind,
   type TargetKind,
-} from "../../../../src/tester/run/faults/groups.ts";
-import { type Cuts } from "../../../../src/tester/run/network.ts";
-import { nodeNames } from "../../../../src/tester/workloads/test-options.ts";
-import { Random } from "../../../../src/tester/run/random.ts";
+} from "../../../../src/harness/run/faults/groups.ts";
+import { type Cuts } from "../../../../src/harness/run/network.ts";
+import { nodeNames } from "../../../../src/harness/workloads/test-options.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
 
 const clusters = fc.integer({ min: 1, max: 30 }).map(nodeNames);
 const seeds = fc.nat();

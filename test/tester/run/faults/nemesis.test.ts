@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
-import { FAULT_KINDS, FAULTS } from "../../../../src/tester/run/faults/kinds.ts";
-import { writeEdn } from "../../../../src/tester/history/edn.ts";
-import { type Operation } from "../../../../src/tester/history/history.ts";
+import { FAULT_KINDS, FAULTS } from "../../../../src/harness/run/faults/kinds.ts";
+import { writeEdn } from "../../../../src/harness/history/edn.ts";
+import { type Operation } from "../../../../src/harness/history/history.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../../src/tester/workloads/test-options.ts";
+} from "../../../../src/harness/workloads/test-options.ts";
 import { runVirtual } from "../../../support/runs.ts";
 import { strategyNode, interceptAll, interceptRequests } from "../../node-programs.ts";
 

@@ -1,17 +1,17 @@
 import { describe, expect, test } from "bun:test";
-import { writeEdn } from "../../../../src/tester/history/edn.ts";
-import { extractFaults } from "../../../../src/tester/run/faults/fault-records.ts";
-import { parseScenario } from "../../../../src/tester/run/faults/scenario.ts";
-import { toEdnLine } from "../../../../src/tester/history/history.ts";
+import { writeEdn } from "../../../../src/harness/history/edn.ts";
+import { extractFaults } from "../../../../src/harness/run/faults/fault-records.ts";
+import { parseScenario } from "../../../../src/harness/run/faults/scenario.ts";
+import { toEdnLine } from "../../../../src/harness/history/history.ts";
 import {
   completeOptions,
   nodeNames,
   type TestOptions,
-} from "../../../../src/tester/workloads/test-options.ts";
-import { type Outcome } from "../../../../src/tester/run/outcome.ts";
-import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
-import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
-import { inferConcurrency } from "../../../../src/tester/history/calls.ts";
+} from "../../../../src/harness/workloads/test-options.ts";
+import { type Outcome } from "../../../../src/harness/run/outcome.ts";
+import { summarizeVerdict } from "../../../../src/harness/verdict/summary.ts";
+import { checkHistory } from "../../../../src/harness/verdict/verdict.ts";
+import { inferConcurrency } from "../../../../src/harness/history/calls.ts";
 import { runVirtual } from "../../../support/runs.ts";
 import { type StrategyName } from "../../../../src/broadcast/strategies/index.ts";
 import { strategyNode, interceptRequests } from "../../node-programs.ts";

@@ -5,7 +5,7 @@ import {
   parseScenario,
   type Scenario,
   type ScenarioStep,
-} from "../../../../src/tester/run/faults/scenario.ts";
+} from "../../../../src/harness/run/faults/scenario.ts";
 import { ANY_CHARACTER } from "../../../support/any-character.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];

@@ -6,11 +6,11 @@
 import { expect, test } from "bun:test";
 import { makeNode as makeProxy } from "../../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLog } from "../../../../src/examples/log.ts";
-import { pairCalls, type Call } from "../../../../src/tester/history/calls.ts";
-import { toJson, type Json } from "../../../../src/tester/history/edn.ts";
-import { formatScenario, parseScenario } from "../../../../src/tester/run/faults/scenario.ts";
+import { pairCalls, type Call } from "../../../../src/harness/history/calls.ts";
+import { toJson, type Json } from "../../../../src/harness/history/edn.ts";
+import { formatScenario, parseScenario } from "../../../../src/harness/run/faults/scenario.ts";
 import { runVirtual } from "../../../support/runs.ts";
-import { completeOptions } from "../../../../src/tester/workloads/test-options.ts";
+import { completeOptions } from "../../../../src/harness/workloads/test-options.ts";
 
 const NODES = ["n0", "n1"];
 const WRITE = '{"type":"write","key":0,"value":1}';

@@ -3,10 +3,10 @@ import { type NodeProgram, type Host, type LogLevel } from "../../../../src/node
 import {
   makeInProcessCluster,
   type NodeFactory,
-} from "../../../../src/tester/run/nodes/in-process.ts";
-import { type Cluster } from "../../../../src/tester/run/nodes/cluster.ts";
-import { VirtualClock } from "../../../../src/tester/run/time.ts";
-import { type Delays, NO_DELAYS } from "../../../../src/tester/run/jitter.ts";
+} from "../../../../src/harness/clusters/in-process/cluster.ts";
+import { type Cluster } from "../../../../src/harness/run/cluster.ts";
+import { VirtualClock } from "../../../../src/harness/run/time.ts";
+import { type Delays, NO_DELAYS } from "../../../../src/harness/run/jitter.ts";
 
 /** A cluster whose nodes record their input and then run `script`. */
 class TestCluster {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { VirtualDisk } from "../../../../src/tester/run/nodes/machine.ts";
-import { Random } from "../../../../src/tester/run/random.ts";
+import { VirtualDisk } from "../../../../src/harness/clusters/in-process/machine.ts";
+import { Random } from "../../../../src/harness/run/random.ts";
 
 /**
  * Writes three records, syncs the first `synced` of them, and crashes the disk. Returns the records

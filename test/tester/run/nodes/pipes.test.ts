@@ -5,7 +5,7 @@ import { sharedDirectory } from "../../../support/directory.ts";
 const directory = sharedDirectory();
 
 const HARNESS = `
-  import { spawnPiped } from ${JSON.stringify(`${import.meta.dir}/../../../../src/tester/run/nodes/pipes.ts`)};
+  import { spawnPiped } from ${JSON.stringify(`${import.meta.dir}/../../../../src/harness/clusters/process/pipes.ts`)};
   process.on("SIGINT", () => {});
   const { child } = spawnPiped("fifo", (stdio) => Bun.spawn(["true"], { stdio }));
   process.exit(await child.exited);`;

@@ -11,19 +11,19 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { type NodeExit } from "../../../../src/tester/run/nodes/cluster.ts";
+import { type NodeExit } from "../../../../src/harness/run/cluster.ts";
 import {
   checkSymlink,
   checkPlatform,
   checkExecutable,
   findCompiler,
-} from "../../../../src/tester/run/nodes/failures.ts";
-import { type PipeKind, pipeKindFor } from "../../../../src/tester/run/nodes/pipes.ts";
+} from "../../../../src/harness/clusters/process/failures.ts";
+import { type PipeKind, pipeKindFor } from "../../../../src/harness/clusters/process/pipes.ts";
 import {
   makeProcessCluster,
   type ProcessCluster,
   SpawnError,
-} from "../../../../src/tester/run/nodes/processes.ts";
+} from "../../../../src/harness/clusters/process/cluster.ts";
 import { isAlive, until } from "../../../support/waiting.ts";
 
 const DEFAULT_PIPE_KIND = pipeKindFor(process.platform);

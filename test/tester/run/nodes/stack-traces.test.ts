@@ -4,10 +4,10 @@ import { join } from "node:path";
 import {
   describeException,
   ExceptionCollector,
-} from "../../../../src/tester/run/logged-exceptions.ts";
-import { describeLog } from "../../../../src/tester/run/nodes/failures.ts";
-import { excerptLog } from "../../../../src/tester/run/nodes/log-excerpt.ts";
-import { findStackTraces } from "../../../../src/tester/run/nodes/stack-traces.ts";
+} from "../../../../src/harness/run/logged-exceptions.ts";
+import { describeLog } from "../../../../src/harness/clusters/process/failures.ts";
+import { excerptLog } from "../../../../src/harness/clusters/log-excerpt.ts";
+import { findStackTraces } from "../../../../src/harness/run/stack-traces.ts";
 import { emptyDirectory } from "../../../support/directory.ts";
 
 const directory = emptyDirectory();

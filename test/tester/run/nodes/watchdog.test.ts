@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { isAlive, until } from "../../../support/waiting.ts";
 
-const WATCHDOG = `${import.meta.dir}/../../../../src/tester/run/nodes/watchdog.ts`;
+const WATCHDOG = `${import.meta.dir}/../../../../src/harness/clusters/process/watchdog.ts`;
 
 /**
  * A stand-in harness that starts a node, prints the node's PID, and kills itself. The node ignores

@@ -5,8 +5,8 @@
 
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
-import type { CycleCounter } from "../../../../../src/tester/run/nodes/traced/arch/architecture.ts";
-import type { Thread } from "../../../../../src/tester/run/nodes/traced/tracee.ts";
+import type { CycleCounter } from "../../../../../src/harness/clusters/traced/arch/architecture.ts";
+import type { Thread } from "../../../../../src/harness/clusters/traced/tracee.ts";
 import { canTrace } from "../../../../support/tracing.ts";
 
 /**
@@ -25,13 +25,13 @@ describe.if(canTrace)("a process tree", () => {
   test("leaves no child behind when a process is killed before its fork is reported", async () => {
     // These modules are imported here because they fail to load on systems other than Linux, where
     // this test is skipped.
-    const { ARCH } = await import("../../../../../src/tester/run/nodes/traced/arch/index.ts");
-    const { close } = await import("../../../../../src/tester/run/nodes/traced/linux/files.ts");
-    const ptrace = await import("../../../../../src/tester/run/nodes/traced/linux/ptrace.ts");
-    const spawn = await import("../../../../../src/tester/run/nodes/traced/linux/spawn.ts");
-    const trees = await import("../../../../../src/tester/run/nodes/traced/process-tree.ts");
-    const { InputPipe } = await import("../../../../../src/tester/run/nodes/traced/stdio.ts");
-    const timers = await import("../../../../../src/tester/run/nodes/traced/timer-table.ts");
+    const { ARCH } = await import("../../../../../src/harness/clusters/traced/arch/index.ts");
+    const { close } = await import("../../../../../src/harness/clusters/traced/linux/files.ts");
+    const ptrace = await import("../../../../../src/harness/clusters/traced/linux/ptrace.ts");
+    const spawn = await import("../../../../../src/harness/clusters/traced/linux/spawn.ts");
+    const trees = await import("../../../../../src/harness/clusters/traced/process-tree.ts");
+    const { InputPipe } = await import("../../../../../src/harness/clusters/traced/stdio.ts");
+    const timers = await import("../../../../../src/harness/clusters/traced/timer-table.ts");
 
     using cleanup = new DisposableStack();
     const stdin = cleanup.adopt(new InputPipe(), (pipe) => pipe.close());

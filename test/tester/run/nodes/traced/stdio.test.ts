@@ -7,7 +7,7 @@ test.if(canTrace)(
   async () => {
     // The import is dynamic because the module loads only on Linux. On other systems, this test is
     // skipped and the import never runs.
-    const { InputPipe } = await import("../../../../../src/tester/run/nodes/traced/stdio.ts");
+    const { InputPipe } = await import("../../../../../src/harness/clusters/traced/stdio.ts");
     using cleanup = new DisposableStack();
     const pipe = cleanup.adopt(new InputPipe(), (each) => each.close());
     cleanup.defer(() => closeSync(pipe.childFd));

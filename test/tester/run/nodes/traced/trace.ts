@@ -1,8 +1,8 @@
 /** Runs one program under the tracer, without a workload or a network, and collects its output. */
 
-import { NO_DELAYS } from "../../../../../src/tester/run/jitter.ts";
-import { type NodeExit } from "../../../../../src/tester/run/nodes/cluster.ts";
-import { VirtualClock } from "../../../../../src/tester/run/time.ts";
+import { NO_DELAYS } from "../../../../../src/harness/run/jitter.ts";
+import { type NodeExit } from "../../../../../src/harness/run/cluster.ts";
+import { VirtualClock } from "../../../../../src/harness/run/time.ts";
 
 export interface Trace extends Pick<NodeExit, "exitCode" | "signal"> {
   readonly stdout: string;
@@ -20,9 +20,9 @@ export async function trace(
 ): Promise<Trace> {
   // These modules load only on Linux. On other systems the tracer's tests are skipped, but a static
   // import would still fail.
-  const { TracedCluster } = await import("../../../../../src/tester/run/nodes/traced/cluster.ts");
-  const { TurnRunner } = await import("../../../../../src/tester/run/nodes/traced/turn-runner.ts");
-  const turns = new TurnRunner();
+  const { TracedCluster } = await import("../../../../../src/harness/clusters/traced/cluster.ts");
+  const { TurnEngine } = await import("../../../../../src/harness/clusters/traced/turn-engine.ts");
+  const turns = new TurnEngine();
   const clock = new VirtualClock(turns);
   const result = Promise.withResolvers<Trace>();
   let stdout = "";

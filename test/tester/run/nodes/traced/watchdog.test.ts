@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import type { Sample, Watchdog } from "../../../../../src/tester/run/nodes/traced/watchdog.ts";
+import type { Sample, Watchdog } from "../../../../../src/harness/clusters/traced/watchdog.ts";
 import { canTrace } from "../../../../support/tracing.ts";
 
 const HEARTBEAT_MS = 10;
@@ -30,7 +30,7 @@ async function timeUntilReportMs({
 }: Behaviour): Promise<number> {
   // The module is imported here because it fails to load on systems other than Linux, where these
   // tests are skipped.
-  const module = await import("../../../../../src/tester/run/nodes/traced/watchdog.ts");
+  const module = await import("../../../../../src/harness/clusters/traced/watchdog.ts");
   const watchdog = new module.Watchdog();
   for (let beat = 0; beat * HEARTBEAT_MS < MINUTE_MS; beat++) {
     const cpuMs = activity === "running" ? beat * HEARTBEAT_MS : 0;

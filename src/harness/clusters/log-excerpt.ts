@@ -1,0 +1,67 @@
+/** Chooses the part of a node's log to show after a crash or a protocol violation. */
+
+import { formatSection, pluralize } from "../history/text.ts";
+import { findStackTraces } from "../run/stack-traces.ts";
+
+/** Lines of stdout and stderr to show after a crash. Maelstrom shows the same number. */
+export const TAIL_LINES = 32;
+
+/** Lines shown from the start of a stack trace. */
+const TRACE_LINES = 20;
+
+/**
+ * The number of lines shown before and after the exception's message. The message needs a range of
+ * its own because it may lie beyond the first `TRACE_LINES` lines, as in a long Python traceback.
+ */
+const CONTEXT_LINES = 3;
+
+/**
+ * If an earlier stack trace starts at most this many lines before the last trace, the excerpt
+ * starts at the earlier trace, because the earlier exception probably caused the later one. In
+ * Rust, for example, a panic poisons a mutex and makes other threads panic.
+ */
+const CASCADE_LINES = 32;
+
+/**
+ * Formats an excerpt of a log. The excerpt starts at the last stack trace, or at a trace shortly
+ * before it (see `CASCADE_LINES`). If there is no trace, the excerpt is the end of the log. Returns
+ * "" for an empty log. `path` is shown in the heading.
+ */
+export function excerptLog(log: readonly string[], path: string): string {
+  const lines = log.filter((line) => line !== "");
+  if (lines.length === 0) return "";
+  const traces = findStackTraces(lines);
+  const last = traces.at(-1);
+  if (last === undefined) {
+    return formatSection(`Last lines of stderr (${path}):`, lines.slice(-TAIL_LINES));
+  }
+  const first = traces.find(({ start }) => start >= last.start - CASCADE_LINES) ?? last;
+  const ranges: LineRange[] = [[first.start, first.start + TRACE_LINES]];
+  for (const { reasonIndex } of [first, last]) {
+    ranges.push([reasonIndex - CONTEXT_LINES, reasonIndex + CONTEXT_LINES + 1]);
+  }
+  // Show the end of the log too, because the node may have survived the exception and exited later
+  // for another reason. Omit the end after a Go panic, because the rest of the log is then only a
+  // dump of goroutines.
+  if (!last.isGoPanic) ranges.push([lines.length - (TAIL_LINES - TRACE_LINES), lines.length]);
+  return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
+}
+
+type LineRange = readonly [start: number, end: number];
+
+/** Returns the lines in `ranges`, except those before index `from`, and marks the gaps. */
+function selectLines(
+  lines: readonly string[],
+  from: number,
+  ranges: readonly LineRange[],
+): string[] {
+  const selected: string[] = [];
+  let next = from;
+  const inOrder = ranges.toSorted(([a], [b]) => a - b);
+  for (const [start, end] of [...inOrder, [lines.length, lines.length] as const]) {
+    if (start > next) selected.push(`… ${pluralize(start - next, "line")} omitted`);
+    selected.push(...lines.slice(Math.max(start, next), end));
+    next = Math.max(next, end);
+  }
+  return selected;
+}

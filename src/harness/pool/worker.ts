@@ -1,0 +1,136 @@
+/**
+ * A worker runs tests in virtual time, one at a time, at the request of its parent process (see
+ * worker-backend.ts). The hidden subcommand `search-worker` starts one.
+ *
+ * A worker is a process rather than a thread because of the tracer, which runs a node's executable
+ * in virtual time by intercepting its system calls. Two tracers cannot share a process: a tracer
+ * pins the process to one core, and its `wait` system calls collect events from any child of the
+ * process, so it would take the other tracer's events.
+ */
+
+import { openBackend } from "../backends.ts";
+import { type Backend } from "../clusters/backend.ts";
+import { type Library } from "../clusters/in-process/library/program.ts";
+import { describeFailure } from "../errors.ts";
+import { TracerLimit } from "../clusters/traced/limit.ts";
+import { combineObservers, type RunObserver } from "../run/observer.ts";
+import { startRecording, type Recording, type RecordingLimits } from "../run/recording.ts";
+import { SpecError, type RunSpec } from "../spec.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+import { encodeOutcome, type EncodedOutcome } from "./outcome-codec.ts";
+
+export interface RunRequest {
+  readonly type: "run";
+  readonly options: TestOptions;
+  readonly directory: string;
+  readonly limits: RecordingLimits | undefined;
+  readonly reportsProgress: boolean;
+}
+
+export type WorkerRequest =
+  /** Loads the node's program. This must be the first request. */
+  | { readonly type: "prepare"; readonly spec: RunSpec; readonly coreIndex: number }
+  | RunRequest
+  /** Ends the current run early. The worker still replies to "run", but never to "abort". */
+  | { readonly type: "abort" };
+
+export type WorkerReply =
+  | { readonly type: "ready" }
+  | {
+      readonly type: "recorded";
+      readonly outcome: EncodedOutcome;
+      readonly recording: Recording;
+      readonly rssBytes: number;
+    }
+  /**
+   * The node's program cannot run in virtual time. `message` is the full error message. `reason` is
+   * the cause alone, as a clause that can be embedded in a longer sentence.
+   */
+  | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
+  | { readonly type: "failed"; readonly message: string };
+
+/** Sent periodically during a run, to report the time on the virtual clock. */
+export interface WorkerProgress {
+  readonly type: "progress";
+  readonly reachedMs: number;
+}
+
+const PROGRESS_INTERVAL_MS = 500;
+
+/** Serves the parent's requests until the parent disconnects. */
+export async function runWorker(library: Library): Promise<void> {
+  const worker = new TrialWorker(library);
+  process.on("message", (request: WorkerRequest) => {
+    worker.handle(request).then(reply, (error: unknown) => reply(toReply(error)));
+  });
+  await new Promise((resolve) => process.on("disconnect", resolve));
+}
+
+class TrialWorker {
+  readonly #library: Library;
+  #backend: Backend | undefined;
+  #current = new AbortController();
+
+  constructor(library: Library) {
+    this.#library = library;
+  }
+
+  async handle(request: WorkerRequest): Promise<WorkerReply | undefined> {
+    switch (request.type) {
+      case "prepare": {
+        const { spec, coreIndex } = request;
+        this.#backend = await openBackend(spec, { library: this.#library, coreIndex });
+        const { onUncaught } = this.#backend;
+        if (onUncaught !== undefined) {
+          process.on("uncaughtException", onUncaught);
+          process.on("unhandledRejection", onUncaught);
+        }
+        return { type: "ready" };
+      }
+      case "run":
+        return this.#run(request);
+      case "abort":
+        this.#current.abort();
+        return undefined;
+    }
+  }
+
+  async #run({ options, directory, limits, reportsProgress }: RunRequest): Promise<WorkerReply> {
+    if (this.#backend === undefined) throw new Error("The worker has not been prepared");
+    this.#current = new AbortController();
+    const { recording, observer } = startRecording(limits);
+    const outcome = await this.#backend.run(options, {
+      directory,
+      signal: this.#current.signal,
+      observer: reportsProgress ? combineObservers(observer, progressReporter()) : observer,
+    });
+    const rssBytes = process.memoryUsage.rss();
+    return { type: "recorded", outcome: encodeOutcome(outcome), recording, rssBytes };
+  }
+}
+
+/** Reports the time on the virtual clock periodically, once the load has started. */
+function progressReporter(): RunObserver {
+  let nextReportMs = Infinity;
+  return {
+    phase(phase) {
+      if (phase === "load") nextReportMs = 0;
+    },
+    network(_event, _packet, timeMs) {
+      if (timeMs < nextReportMs) return;
+      nextReportMs = timeMs + PROGRESS_INTERVAL_MS;
+      reply({ type: "progress", reachedMs: timeMs });
+    },
+  };
+}
+
+function reply(message: WorkerReply | WorkerProgress | undefined): void {
+  if (message !== undefined) process.send?.(message);
+}
+
+function toReply(error: unknown): WorkerReply {
+  if (error instanceof SpecError || error instanceof TracerLimit) {
+    return { type: "unsupported", reason: error.reason, message: error.message };
+  }
+  return { type: "failed", message: describeFailure(error) };
+}

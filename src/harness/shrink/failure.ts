@@ -1,0 +1,174 @@
+/**
+ * Classifies what went wrong in a run, so that the shrinker can tell whether two runs fail in the
+ * same way. The verdict (`:valid?`) is not enough for that. A short run of a correct node can be
+ * invalid, for example because no cas succeeded. Conversely, a run can be valid even though a node
+ * is missing a value.
+ */
+
+import { formatNode, pairCalls, type Call } from "../history/calls.ts";
+import { formatValue } from "../history/text.ts";
+import { findStackTraces } from "../run/stack-traces.ts";
+import { type Outcome } from "../run/outcome.ts";
+import { type CheckedRun } from "../verdict/checked-run.ts";
+import { type Verdict } from "../verdict/verdict.ts";
+import { hasTimedOut, invocationTimes, type Failure } from "../workloads/failure.ts";
+import { getWorkload } from "../workloads/index.ts";
+import { roleOf } from "./requests.ts";
+
+/**
+ * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
+ * and neither is an invalid verdict that is due only to the run being short.
+ *
+ * A stored run has no `outcome`. If a violation stopped such a run, the failure has no `type`.
+ */
+export function failuresIn(
+  checked: Omit<CheckedRun, "summary"> & { readonly outcome?: Pick<Outcome, "violations"> },
+): readonly Failure[] {
+  const { run, history, verdict, outcome } = checked;
+  const { end, reason = "", judgedWith } = run;
+  const fromViolations = (outcome?.violations ?? []).map(({ kind, node, message }) =>
+    violationFailure(kind, node, message),
+  );
+  if (end === "violation" || end === "unanswered") {
+    const type = end === "unanswered" ? end : undefined;
+    const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
+    const malformed = end === "unanswered" ? malformedReplies(calls) : [];
+    return [
+      ...malformed,
+      ...(fromViolations.length > 0 ? fromViolations : [violationFailure(type, undefined, reason)]),
+    ];
+  }
+  if (end !== "complete" || verdict === undefined) return [];
+  const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
+  return [
+    // A complete run can have protocol violations, because --faithful continues after one. In such
+    // a run, the only violation that counts as a failure is a node's exit.
+    ...fromViolations.filter(({ type }) => type === "early-exit"),
+    ...malformedReplies(calls),
+    ...hangs(verdict, calls),
+    ...workloadFailures(verdict, calls),
+    ...availabilityFailures(verdict, calls),
+  ];
+}
+
+/**
+ * True if two failures are of the same kind and type, with three special cases:
+ *
+ * - Two hangs need not be of the same type, because the type of a hang depends on the load.
+ * - A crash or hang of unknown type matches any crash or hang.
+ * - Two crashes or hangs never match if they quote different exceptions from the nodes' logs.
+ */
+export function isSameFailure(a: Failure, b: Failure): boolean {
+  const [one, other] = [a, b].map((failure) =>
+    isCrashOrHang(failure) ? quotedException(failure) : undefined,
+  );
+  if (one !== undefined && other !== undefined && one !== other) return false;
+  if (a.type === undefined || b.type === undefined) return [a, b].every(isCrashOrHang);
+  return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
+}
+
+/**
+ * A failure's text can quote lines from a node's log. Returns the last exception in those lines,
+ * with every number replaced by 0 so that exceptions from different runs can be compared.
+ */
+function quotedException({ text }: Failure): string | undefined {
+  const lines = text.split("\n").map((line) => line.replace(/^ {2}/u, ""));
+  return findStackTraces(lines)
+    .at(-1)
+    ?.reason.replaceAll(/0x[\da-f]+|\d+/gu, "0");
+}
+
+function isCrashOrHang({ kind }: Failure): boolean {
+  return kind === "crash" || kind === "hang";
+}
+
+/** True if the only evidence is a missing reply, which a slow machine can also cause. */
+export function isTimeout({ kind, type }: Failure): boolean {
+  return kind === "hang" || (kind === "availability" && type === "timeout");
+}
+
+const HANG_VIOLATIONS: ReadonlySet<string | undefined> = new Set([
+  "endless-loop",
+  "no-answer",
+  "unanswered",
+]);
+
+const VIOLATION_TITLES: ReadonlyMap<string | undefined, string> = new Map([
+  ["early-exit", "crash"],
+  ["no-start", "failure to start"],
+  ["overload", "message storm"],
+]);
+
+function violationFailure(
+  type: string | undefined,
+  node: string | undefined,
+  text: string,
+): Failure {
+  const kind = HANG_VIOLATIONS.has(type) ? "hang" : "crash";
+  const title = kind === "hang" ? kind : (VIOLATION_TITLES.get(type) ?? "protocol violation");
+  return { kind, type, title, text, node, invokedMs: [] };
+}
+
+/** Malformed replies count as a failure only if no operation of the same type ever succeeded. */
+function malformedReplies(calls: readonly Call[]): Failure[] {
+  return [...Map.groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, group]) => {
+    const malformed = group.find(({ completion }) => completion.exception !== undefined);
+    if (malformed === undefined || group.some(({ type }) => type === "ok")) return [];
+    const node = formatNode(malformed.node);
+    const text = `${node} sent a malformed reply to ${f}: ${formatValue(malformed.completion.error ?? null)}`;
+    const invokedMs = invocationTimes([malformed]);
+    return { kind: "crash", type: "malformed", title: "malformed reply", text, node, invokedMs };
+  });
+}
+
+function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[] {
+  // A final read must always get a reply. Other requests are allowed to time out if the run has
+  // faults, or if the nodes may be electing a leader.
+  const mustReply = faults.length === 0 && !getWorkload(workload).mayElectLeader;
+  const hasReply = (call: Call): boolean =>
+    !hasTimedOut(call) && roleOf(workload, call.invocation.f) !== "local";
+  const isSilentCluster = calls.every(hasTimedOut);
+  return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, nodeCalls]) => {
+    const silence = nodeCalls.slice(nodeCalls.findLastIndex(hasReply) + 1).filter(hasTimedOut);
+    const [first] = silence;
+    if (first === undefined) return [];
+    const final = silence.find(({ invocation }) => invocation.isFinal);
+    // One burst of timeouts may be due to contention, so look for a request that was sent after the
+    // first timeout and also timed out.
+    const later = silence.find(({ invocation }) => invocation.index > first.completion.index);
+    if (final === undefined && !(mustReply && (later !== undefined || isSilentCluster))) return [];
+    const text =
+      final === undefined
+        ? `${node} stopped replying to ${first.invocation.f}`
+        : `${node} did not reply to the final ${final.invocation.f}`;
+    const invokedMs = invocationTimes([first, later ?? first]);
+    return { kind: "hang", type: "no-reply", title: "hang", text, node, invokedMs };
+  });
+}
+
+function availabilityFailures(
+  { workload, availability }: Verdict,
+  calls: readonly Call[],
+): Failure[] {
+  if (availability.validity) return [];
+  const failed = calls.filter(
+    ({ type, invocation }) => type !== "ok" && roleOf(workload, invocation.f) !== "local",
+  );
+  const byType = Map.groupBy(failed, (call) => (hasTimedOut(call) ? "timeout" : "error"));
+  return [...byType].flatMap(([type, [first]]) => {
+    if (first === undefined) return [];
+    const node = formatNode(first.node);
+    const { f, error = null } = first.completion;
+    const problem =
+      type === "timeout" ? `did not reply to ${f}` : `failed ${f} with ${formatValue(error)}`;
+    const text = `${node} ${problem}, although the test requires availability`;
+    const invokedMs = invocationTimes([first]);
+    return { kind: "availability", type, title: "unavailable", text, node, invokedMs };
+  });
+}
+
+function workloadFailures(verdict: Verdict, calls: readonly Call[]): readonly Failure[] {
+  const { workload, workloadVerdict, isDurable } = verdict;
+  if (workloadVerdict.validity !== false && workloadVerdict.values === undefined) return [];
+  return getWorkload(workload).failures(workloadVerdict, { calls, isDurable });
+}

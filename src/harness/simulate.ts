@@ -1,0 +1,98 @@
+/** `simulate` in `eddy/testing`: runs a broadcast test in virtual time and returns its metrics. */
+
+import { quantile } from "./checkers/sets/set-full.ts";
+import { type BackendContext } from "./clusters/backend.ts";
+import { inProcessBackend, type InProcessBackendOptions } from "./clusters/in-process/backend.ts";
+import { execute } from "./execute.ts";
+import { type Json, toJson } from "./history/edn.ts";
+import { type NodeFactory } from "./clusters/in-process/cluster.ts";
+import { type Outcome } from "./run/outcome.ts";
+import { DEFAULT_SPEC } from "./spec.ts";
+import { checkHistory } from "./verdict/verdict.ts";
+import { completeOptions, type TestOptions } from "./workloads/test-options.ts";
+
+export interface SimulationEnvironment
+  extends InProcessBackendOptions, Omit<BackendContext, "directory"> {}
+
+/**
+ * The metrics of a simulated run. A value is stable once every later read returns it (see Jepsen's
+ * set-full checker). Its stable latency is the time from when it was first acknowledged or read
+ * until it became stable. The percentiles and `max` describe the stable latencies, in whole
+ * milliseconds.
+ */
+export interface SimulationResult {
+  readonly p50: number;
+  readonly p95: number;
+  readonly p99: number;
+  readonly max: number;
+  readonly broadcasts: number;
+  readonly operations: number;
+  /** The number of messages between servers, as opposed to messages to or from clients. */
+  readonly serverMessages: number;
+  /** Server messages per broadcast. */
+  readonly perBroadcast: number;
+  /** Server messages per client operation. */
+  readonly perOperation: number;
+  /** The number of values that were acknowledged or read, but are missing from the final reads. */
+  readonly lost: number;
+  /** The lost values, sorted. */
+  readonly lostValues: readonly Json[];
+  /**
+   * The number of values that were lost because every node that held them was killed. These values
+   * are not counted in `lost`.
+   */
+  readonly lostWithNode: number;
+  /** The number of values that are neither stable nor lost. Jepsen calls them "never read". */
+  readonly neverRead: number;
+  /** The number of client operations that timed out. */
+  readonly timedOut: number;
+  /** The stable latency of each stable value, in ascending order. */
+  readonly stableLatenciesMs: readonly number[];
+  readonly outcome: Outcome;
+}
+
+/**
+ * Runs one broadcast test in virtual time and checks it. Throws if a protocol violation stops the
+ * run.
+ *
+ *     const { p50, perBroadcast } = await simulate(
+ *       { nodes: nodeNames(25), latencyMs: 100, rate: 100, timeLimitSeconds: 20, seed: 7 },
+ *       makeProgram,
+ *     );
+ */
+export async function simulate(
+  options: Partial<TestOptions>,
+  makeProgram: NodeFactory,
+  { observer, signal, ...backendOptions }: SimulationEnvironment = {},
+): Promise<SimulationResult> {
+  const spec = { ...DEFAULT_SPEC, ...completeOptions(options), clock: "virtual" as const };
+  const backend = inProcessBackend(makeProgram, backendOptions);
+  const result = await execute(spec, backend, { observer, signal });
+  const { outcome, run } = result;
+  const [violation] = outcome.violations;
+  if (violation !== undefined && outcome.end !== "complete") throw new Error(violation.message);
+  // An aborted run has no verdict, but its metrics cover the part that did run.
+  const verdict = result.verdict ?? checkHistory(outcome.history, run.judgedWith);
+  const { values, operationCount, timeoutCount } = verdict;
+  if (values === undefined)
+    throw new Error(`simulate() needs a set workload such as broadcast, not ${spec.workload}`);
+  const latencies = values.stableLatenciesMs;
+  return {
+    p50: quantile(latencies, 0.5),
+    p95: quantile(latencies, 0.95),
+    p99: quantile(latencies, 0.99),
+    max: quantile(latencies, 1),
+    broadcasts: values.outcomes.length,
+    operations: operationCount,
+    serverMessages: outcome.net.servers.messages,
+    perBroadcast: values.serverMessagesPerBroadcast ?? NaN,
+    perOperation: verdict.serverMessagesPerOperation ?? NaN,
+    lost: values.lost.length,
+    lostValues: values.lost.map(({ element }) => toJson(element)),
+    lostWithNode: values.lostWithNode.length,
+    neverRead: values.neverRead.length,
+    timedOut: timeoutCount,
+    stableLatenciesMs: latencies,
+    outcome,
+  };
+}
