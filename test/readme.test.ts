@@ -18,7 +18,7 @@ import { executable } from "./support/executable.ts";
 import { emptyDirectory } from "./support/directory.ts";
 import { INIT_OK, init, line, message } from "./support/messages.ts";
 import { runEddy } from "./support/process.ts";
-import { interceptRequests } from "./tester/node-programs.ts";
+import { interceptRequests } from "./harness/node-programs.ts";
 
 interface Workflow {
   readonly env: { readonly EDDY: string };

@@ -9,7 +9,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
 /** A script that runs to completion. */
 interface Suite {
@@ -33,24 +33,20 @@ const hours = Number(process.env["HOURS"] ?? 0.1);
 if (!(hours > 0)) throw new Error(`HOURS must be a positive number, got ${process.env["HOURS"]}`);
 const endMs = performance.now() + hours * 3_600_000;
 
+/** Test files that end in .slow.ts are too slow for `make test`, and `bun test` does not find them. */
+const slowTests = [...new Bun.Glob("test/**/*.slow.ts").scanSync(ROOT)]
+  .toSorted()
+  .map((path): Suite => ({ name: basename(path, ".slow.ts"), args: ["test", `./${path}`] }));
+
 const fixedSuites: Suite[] = [
   { name: "explorer", args: ["test/explore.ts"] },
   { name: "mutations", args: ["test/explore/mutations.ts"] },
   { name: "simulator", args: ["test/simulator.ts", "--seeds", "1000", "--cores", "1"] },
-  { name: "Elle", args: ["test/tester/checkers/txn/elle.ts"] },
-  { name: "Maelstrom", args: ["test/tester/verdict/maelstrom.ts"] },
-  { name: "costs", args: ["test", "./test/simulator/heavy-costs.ts"] },
-  { name: "reruns", args: ["test", "./test/releases/all-reruns.ts"] },
-  { name: "shallow-mutations", args: ["test", "./test/explore/shallow-mutations.ts"] },
-  { name: "storms", args: ["test", "./test/cli/storms.ts"] },
-  { name: "lin-kv-budget", args: ["test", "./test/tester/workloads/lin-kv-budget.ts"] },
-  { name: "web UI", args: ["test", "./test/play/heavy-page.ts"] },
-  { name: "own node", args: ["test", "./test/play/heavy-own-node.ts"] },
-  { name: "npm", args: ["test", "./test/release/heavy-npm.ts"] },
-  { name: "starter nodes", args: ["test", "./test/examples/heavy-broadcast.ts"] },
+  { name: "Elle", args: ["test/harness/checkers/txn/elle.ts"] },
+  { name: "Maelstrom", args: ["test/harness/verdict/maelstrom.ts"] },
   { name: "releases", args: ["test/releases/soak.ts"] },
-  { name: "tracer", args: ["test/traced/soak.ts"] },
-  { name: "shrink", args: ["test", "./test/cli/shrink/lost-message.ts"] },
+  { name: "tracer", args: ["test/harness/clusters/traced/soak.ts"] },
+  ...slowTests,
 ];
 
 let slices = 0;

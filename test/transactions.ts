@@ -3,7 +3,7 @@
  * `bun test/transactions.ts --seed 17`.
  */
 
-import { checkSeed } from "./tester/checkers/txn/properties.ts";
+import { checkSeed } from "./harness/checkers/txn/properties.ts";
 import { parseSeedArgs, runSeeds } from "./support/seeds.ts";
 
 await runSeeds("transaction seeds", parseSeedArgs(), (seed) => ({

@@ -14,7 +14,7 @@ import { checkFile } from "../../src/harness/store/check.ts";
 import { formatSummary } from "../../src/cli/text.ts";
 import { exitCodeFor } from "../../src/cli/exit.ts";
 import { prettyEdn, writeEdn } from "../../src/harness/history/edn.ts";
-import { readHistory } from "../tester/verdict/histories.ts";
+import { readHistory } from "../harness/verdict/histories.ts";
 import { executable } from "../support/executable.ts";
 import { SCRIPT, startIn, type Run } from "../support/test-command.ts";
 import { isAlive, until } from "../support/waiting.ts";

@@ -8,7 +8,7 @@ import { prepare, STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 const directory = emptyDirectory();
 
 // Each starter node's header comment lists example commands. Running them is slow, so this file
-// runs them for only one language. heavy-broadcast.ts covers the other languages.
+// runs them for only one language. broadcast.slow.ts covers the other languages.
 for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory);
 
 for (const node of STARTER_NODES) {

@@ -18,7 +18,7 @@ import { makeNode as makeLog } from "../../src/examples/log.ts";
 import { makeNode as makeProxy } from "../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../src/examples/registers.ts";
 import { makeNode as makeIds } from "../../src/examples/unique-ids.ts";
-import { reasonTexts } from "../tester/verdict/histories.ts";
+import { reasonTexts } from "../harness/verdict/histories.ts";
 
 async function runAndCheck(
   makeNode: (host: Host) => NodeProgram,

@@ -42,7 +42,7 @@ test.each(commands)("%s: %s", async (release, command) => {
   expect([exitCode, errors]).toEqual([0, expect.anything()]);
 });
 
-/** The stored runs that this file reruns. `make soak` reruns all of them, through all-reruns.ts. */
+/** The stored runs that this file reruns. `make soak` reruns all of them, through reruns.slow.ts. */
 const QUICK_RERUNS =
   /^0\.2\.0\/store\/(?:broadcast|broadcast-invalid|g-counter|kafka|lin-kv|txn-list-append)$/u;
 

@@ -12,8 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
 import { runCommand } from "../support/process.ts";
-import { runTest, type TestRun } from "../traced/run.ts";
-import { RUNTIMES } from "../traced/runtimes.ts";
+import { runTest, type TestRun } from "../harness/clusters/traced/run.ts";
+import { RUNTIMES } from "../harness/clusters/traced/runtimes.ts";
 
 const CASES = [
   ...["Go", "Rust", "Python", "Node.js"].map((runtime) => ({ challenge: "3c", runtime })),

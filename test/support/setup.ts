@@ -23,13 +23,9 @@ const TIMEOUT_MS = 60_000;
 Bun.plugin({
   name: "test-timeout",
   setup(build) {
-    build.onLoad({ filter: /\.test\.ts$/u }, ({ path }) => {
+    build.onLoad({ filter: /\.(?:test|slow)\.ts$/u }, ({ path }) => {
       setDefaultTimeout(TIMEOUT_MS);
       return { contents: readFileSync(path, "utf8"), loader: "ts" };
     });
   },
 });
-
-// The plugin misses test files that are named on the command line and do not end in .test.ts. This
-// call sets the timeout for those files.
-setDefaultTimeout(TIMEOUT_MS);

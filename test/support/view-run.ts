@@ -12,7 +12,7 @@ import {
 } from "../../src/view/run/messages.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";
 import { toRunRecord, type RunRecord } from "../../src/harness/verdict/run-record.ts";
-import { strategyNode } from "../tester/node-programs.ts";
+import { strategyNode } from "../harness/node-programs.ts";
 
 export interface Recorded {
   readonly record: RunRecord;

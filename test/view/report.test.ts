@@ -8,7 +8,7 @@ import { summarizeVerdict } from "../../src/harness/verdict/summary.ts";
 import { checkHistory } from "../../src/harness/verdict/verdict.ts";
 import { messagesCarrying, getPropagation } from "../../src/view/run/trace.ts";
 import { reportHtml } from "../../src/view/report-page.ts";
-import { parseShorthand } from "../tester/verdict/histories.ts";
+import { parseShorthand } from "../harness/verdict/histories.ts";
 import {
   hasBrowser,
   accessibilityViolations,
