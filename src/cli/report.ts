@@ -14,7 +14,7 @@ import {
   readJournal,
   type Journal,
 } from "../view/run/journal.ts";
-import { makeRun, type Run } from "../view/run/run.ts";
+import { makeRunView, type RunView } from "../view/run/run.ts";
 import { reportHtml, type ReportData } from "../view/report-page.ts";
 import { latencySvg } from "../view/pictures/latency.ts";
 import { messagesSvg } from "../view/pictures/messages.ts";
@@ -227,11 +227,11 @@ export function writeReportAndPlots(directory: string, run: CheckedRun): string 
   return reportPath;
 }
 
-function toRun({ record, journal }: ReportData): Run {
-  if (journal === undefined) return makeRun(record);
+function toRun({ record, journal }: ReportData): RunView {
+  if (journal === undefined) return makeRunView(record);
   const { logs, bytes, omittedLines } = journal;
   const decoder = new TextDecoder();
-  return makeRun(
+  return makeRunView(
     record,
     readJournal(`${decoder.decode(logs)}\n${decoder.decode(bytes)}`, omittedLines),
   );
@@ -243,7 +243,7 @@ function toRun({ record, journal }: ReportData): Run {
  * does not occur in the run.
  */
 function writePlots(
-  run: Run,
+  run: RunView,
   directory: string,
   { fromMs, toMs, value: input }: ReportSettings = {},
 ): readonly string[] {

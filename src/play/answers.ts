@@ -1,7 +1,7 @@
 /** Computes the answers to the lessons' questions from a run, and grades the user's guesses. */
 
 import { computeMetrics } from "../view/run/metrics.ts";
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { plural, formatTime } from "../view/run/format.ts";
 import { findValue } from "../view/run/carried-values.ts";
 import { holdersAt } from "../view/run/trace.ts";
@@ -14,12 +14,12 @@ export interface Answer {
 }
 
 /** Counts the broadcast values that are missing from at least one node at the end of the run. */
-export function countMissing(run: Run): number {
+export function countMissing(run: RunView): number {
   const { texts } = run.record.values;
   return texts.filter((text) => countHolders(run, text) < run.nodes.length).length;
 }
 
-export function describeMissing(run: Run): string {
+export function describeMissing(run: RunView): string {
   const missing = countMissing(run);
   const values = plural(run.record.values.texts.length, "value");
   if (missing === 0) return `All ${values} reached every node.`;
@@ -27,7 +27,7 @@ export function describeMissing(run: Run): string {
 }
 
 /** Counts the nodes that hold the given value at the end of the run. */
-export function countHolders(run: Run, value: string): number {
+export function countHolders(run: RunView, value: string): number {
   return holdersAt(run, findValue(run, value)).size;
 }
 
@@ -35,7 +35,7 @@ export function countHolders(run: Run, value: string): number {
  * Summarises a run's cost, for example:
  * "12.3 messages per operation, median latency 100 ms, max 200 ms".
  */
-export function describeCost(run: Run): string {
+export function describeCost(run: RunView): string {
   const { perOperation = 0, medianLatencyMs = 0, maxLatencyMs = 0 } = computeMetrics(run);
   return (
     `${perOperation.toFixed(1)} messages per operation, ` +

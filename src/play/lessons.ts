@@ -5,7 +5,7 @@
  */
 
 import { computeMetrics } from "../view/run/metrics.ts";
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, type Experiment } from "./experiment.ts";
 import {
   describeCost,
@@ -37,7 +37,7 @@ export interface Lesson {
    * Computes the answer from the runs of the two strategies that the lesson compares. If the lesson
    * has only one strategy, `other` is the same as `run`.
    */
-  readonly measure: (run: Run, other: Run) => Answer;
+  readonly measure: (run: RunView, other: RunView) => Answer;
   /** Explains the result of the unmodified experiment. It is shown together with the answer. */
   readonly explanation: string;
   /** A follow-up exercise. Text between asterisks is shown in bold. */
@@ -87,13 +87,13 @@ const PARTITION: Experiment = {
 };
 
 /** Describes how far VALUE spread. Empty if the user removed the step that broadcasts it. */
-function describeSpread(run: Run): string {
+function describeSpread(run: RunView): string {
   const value = findValue(run, `${VALUE}`);
   return value === undefined ? "" : describeTrace(run, value);
 }
 
 /** Measures the number of messages it took to spread VALUE. */
-function measureMessages(run: Run): Answer {
+function measureMessages(run: RunView): Answer {
   const { serverMessages } = computeMetrics(run);
   return {
     value: serverMessages,
@@ -416,7 +416,7 @@ export const LESSONS: readonly Lesson[] = [
 const LATE_THRESHOLD_MS = 1000;
 
 /** Picks the multiple-choice answer that describes what happened to the run's values. */
-function classifyDelivery(run: Run): string {
+function classifyDelivery(run: RunView): string {
   const { maxLatencyMs = 0 } = computeMetrics(run);
   if (countMissing(run) > 0) return LOST;
   return maxLatencyMs > LATE_THRESHOLD_MS ? LATE : ON_TIME;

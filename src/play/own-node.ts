@@ -8,7 +8,7 @@ import { type RunRecord } from "../harness/verdict/run-record.ts";
 import { type FailureKind } from "../harness/workloads/failure.ts";
 import { getWorkload, type WorkloadName } from "../harness/workloads/index.ts";
 import { type ClockKind } from "../harness/spec.ts";
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
 /** A description of the user's node. The server embeds this description in the page. */
@@ -65,14 +65,14 @@ export interface RunDetails {
   readonly testCommand: readonly string[];
 }
 
-export interface OwnRun extends Run {
+export interface OwnRun extends RunView {
   readonly details: RunDetails;
   /** Remarks that help to interpret the verdict. */
   readonly notes: readonly string[];
 }
 
 /** A run of either the built-in node or the user's node. */
-export type ShownRun = Run & Partial<OwnRun>;
+export type ShownRun = RunView & Partial<OwnRun>;
 
 /**
  * The initial experiment for a user's node. The experiment is so short that its verdict can

@@ -6,7 +6,7 @@
 
 import { FULL_RECOVERY_SECONDS } from "../harness/shrink/search.ts";
 import { getWorkload } from "../harness/workloads/index.ts";
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";
 import { type OwnNode, type OwnRun } from "./own-node.ts";
@@ -105,7 +105,7 @@ const STORM_PROGRESS =
  * especially if latency slows the storm down. To tell such a storm from timer-driven gossip, this
  * check compares a run that has latency with a run that has little or none.
  */
-function withOtherLatency(experiment: Experiment, first: Run): Recheck {
+function withOtherLatency(experiment: Experiment, first: RunView): Recheck {
   const isThrottled = experiment.latencyMs > MAX_NEGLIGIBLE_LATENCY_MS;
   const other = { ...experiment, latencyMs: isThrottled ? 0 : THROTTLING_LATENCY_MS };
   return {
@@ -189,7 +189,7 @@ const MIN_GROWTH_MESSAGES = 50;
  * True if the nodes kept sending to each other until the end of the run. Only half of the windows
  * need to contain a message, because a busy machine can leave gaps.
  */
-function isNeverQuiet(run: Run, experiment: Experiment): boolean {
+function isNeverQuiet(run: RunView, experiment: Experiment): boolean {
   const counts = countPerWindow(run, experiment);
   return counts.filter((count) => count > 0).length >= WINDOW_COUNT / 2;
 }
@@ -198,7 +198,7 @@ function isNeverQuiet(run: Run, experiment: Experiment): boolean {
  * True if the traffic between the nodes more than doubled at the end of the run. False if a
  * scenario step happened in that period, because the step could explain the increase.
  */
-function isGrowing(run: Run, experiment: Experiment): boolean {
+function isGrowing(run: RunView, experiment: Experiment): boolean {
   const startMs = run.endMs - WINDOW_COUNT * windowMs(experiment);
   if (experiment.steps.some(({ atMs }) => atMs > startMs)) return false;
   const counts = countPerWindow(run, experiment);
@@ -209,7 +209,7 @@ function isGrowing(run: Run, experiment: Experiment): boolean {
 
 /** Counts the messages between nodes in each of the run's last windows, latest first. */
 function countPerWindow(
-  { messages, nodes, endMs }: Run,
+  { messages, nodes, endMs }: RunView,
   experiment: Experiment,
 ): readonly number[] {
   const byWindow = Map.groupBy(

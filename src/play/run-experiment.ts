@@ -7,7 +7,7 @@ import { makeBodyFilter, toJournalTime } from "../harness/store/journal.ts";
 import { toRunRecord } from "../harness/verdict/run-record.ts";
 import { summaryWithoutVerdict } from "../harness/verdict/summary.ts";
 import { makeMessageReader } from "../view/run/messages.ts";
-import { makeRun, type Run } from "../view/run/run.ts";
+import { makeRunView, type RunView } from "../view/run/run.ts";
 import { toSpec, type Experiment } from "./experiment.ts";
 
 /**
@@ -36,7 +36,7 @@ interface PlayOptions {
  * Runs the experiment with its `strategy`. The second strategy of a comparison, `versus`, is
  * ignored. The promise rejects if the experiment's settings are invalid.
  */
-export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
+export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<RunView> {
   const { maxEvents = MAX_EVENTS, onProgress, challenge } = options;
   const spec = toSpec(experiment);
   const reader = makeMessageReader();
@@ -70,5 +70,5 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const summary = end === "aborted" ? summaryWithoutVerdict(end, tooLong) : result.summary;
   // The page has its own form for the settings.
   const run = { ...result.run, challenge, settings: [] };
-  return makeRun(toRunRecord(experiment.strategy, { ...result, run, summary }), reader);
+  return makeRunView(toRunRecord(experiment.strategy, { ...result, run, summary }), reader);
 }

@@ -6,7 +6,7 @@
 import { formatList } from "../harness/history/text.ts";
 import { getWorkload } from "../harness/workloads/index.ts";
 import { makeJournalReader } from "../view/run/journal.ts";
-import { makeRun, type Run } from "../view/run/run.ts";
+import { makeRunView, type RunView } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 import {
   DISCONNECTED,
@@ -78,7 +78,7 @@ async function fetchRun(
   for await (const update of streamUpdates(url, formatFragment(experiment), null, journal.write)) {
     const { record, details, problem } = update;
     if (problem !== undefined) throw new Error(problem);
-    if (record && details) return { ...makeRun(record, journal.finish()), details, notes: [] };
+    if (record && details) return { ...makeRunView(record, journal.finish()), details, notes: [] };
     onUpdate(update);
   }
   throw new Error(DISCONNECTED);
@@ -108,7 +108,7 @@ function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | unde
  * True if, after `timeMs`, the node sent another node a message that was not a reply. A message's
  * `request` is the index of the message that it replies to, or −1 if there is none.
  */
-function hasInitiatedAfter({ messages, nodes }: Run, node: string, timeMs: number): boolean {
+function hasInitiatedAfter({ messages, nodes }: RunView, node: string, timeMs: number): boolean {
   return messages.some(({ src, dest, sendMs, request }) => {
     return src === node && sendMs > timeMs && request < 0 && nodes.includes(dest);
   });

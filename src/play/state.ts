@@ -3,7 +3,7 @@
  * page is derived from the state that they return.
  */
 
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { countMissing } from "./answers.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 import { type Lesson } from "./lessons.ts";
@@ -314,7 +314,7 @@ function snapshot({ own, request: { experiment, cause }, result, clock }: AppSta
   return { experiment, runs: result.runs, heading: result.heading, cause, clock };
 }
 
-function classifyOutcome(run: Run | undefined): Outcome {
+function classifyOutcome(run: RunView | undefined): Outcome {
   const validity = run?.record.verdict.validity;
   if (run === undefined || validity === undefined || validity === "none") return "stopped";
   return validity === "valid" && countMissing(run) > 0 ? "incomplete" : validity;

@@ -6,7 +6,7 @@
 import { formatStep, type Scenario, type ScenarioAction } from "../harness/run/faults/scenario.ts";
 import { type Message } from "../view/run/messages.ts";
 import { type Point } from "../view/page/map-layout.ts";
-import { type Run } from "../view/run/run.ts";
+import { type RunView } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 
 /**
@@ -80,7 +80,7 @@ export function availableActions(
  * Also returns no step if the message was sent before the workload started (time 0) or after
  * `endMs`.
  */
-export function dropSteps({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
+export function dropSteps({ messages, nodes }: RunView, message: Message, endMs: number): Scenario {
   const { index, src, dest, type, sendMs, end } = message;
   const isBetweenNodes = nodes.includes(src) && nodes.includes(dest);
   if (end !== "recv" || !isBetweenNodes || sendMs <= 0 || sendMs > endMs) return [];
@@ -94,7 +94,7 @@ export function dropSteps({ messages, nodes }: Run, message: Message, endMs: num
 export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 
 /** Describes the reply to the request that an `ask` step sent. */
-export function describeReply({ messages }: Run, { atMs, node, body }: AskStep): string {
+export function describeReply({ messages }: RunView, { atMs, node, body }: AskStep): string {
   // Message times are rounded and then shifted to match the history, so the request's send time can
   // be slightly earlier than `atMs`. Allow a difference of up to 1 ms.
   const sent = messages.find(({ dest, type, sendMs }) => {

@@ -6,14 +6,14 @@ import { withSteps } from "../../src/play/steps.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { valuesHeldBy, propagationMs } from "../../src/view/run/trace.ts";
 import { computeMetrics } from "../../src/view/run/metrics.ts";
-import { type Run } from "../../src/view/run/run.ts";
+import { type RunView } from "../../src/view/run/run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
 /**
  * Runs the experiment once for each of the two strategies that it compares. If the experiment has
  * only one strategy, returns the same run twice.
  */
-async function playContenders(experiment: Experiment): Promise<readonly [Run, Run]> {
+async function playContenders(experiment: Experiment): Promise<readonly [RunView, RunView]> {
   const runs = splitContenders(experiment).map((contender) => play(contender));
   const [first, second = first] = await Promise.all(runs);
   if (first === undefined || second === undefined) throw new Error("No contenders");

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { playHtml } from "../../src/play/play-page.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
-import { makeRun } from "../../src/view/run/run.ts";
+import { makeRunView } from "../../src/view/run/run.ts";
 import { hasBrowser } from "../support/browser.ts";
 import { executable } from "../support/executable.ts";
 import { sharedDirectory } from "../support/directory.ts";
@@ -170,7 +170,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
       expect(output).toContain(text);
     }
     const stored = readFileSync(join(directory, "store/latest/journal.jsonl"), "utf8");
-    expect(makeRun(record, readJournal(stored)).messages).toEqual(messages);
+    expect(makeRunView(record, readJournal(stored)).messages).toEqual(messages);
   });
 
   test("the settings form reflects the URL, and editing the form reruns the experiment", async () => {

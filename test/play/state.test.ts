@@ -20,7 +20,7 @@ import {
   type AppState,
 } from "../../src/play/state.ts";
 import { formatFragment } from "../../src/play/url-fragment.ts";
-import { type Run } from "../../src/view/run/run.ts";
+import { type RunView } from "../../src/view/run/run.ts";
 
 const OWN_NODE: OwnNode = {
   name: "node.py",
@@ -31,7 +31,7 @@ const OWN_NODE: OwnNode = {
   rerunHint: "",
 };
 
-let runs: readonly Run[];
+let runs: readonly RunView[];
 beforeAll(async () => {
   runs = [await play({ ...DEFAULT_EXPERIMENT, nodeCount: 2, timeLimitSeconds: 1 })];
 });

@@ -10,7 +10,7 @@ import {
   type MessageReader,
   type NetworkEvent,
 } from "../../src/view/run/messages.ts";
-import { makeRun, type Run } from "../../src/view/run/run.ts";
+import { makeRunView, type RunView } from "../../src/view/run/run.ts";
 import { toRunRecord, type RunRecord } from "../../src/harness/verdict/run-record.ts";
 import { strategyNode } from "../harness/node-programs.ts";
 
@@ -18,7 +18,7 @@ export interface Recorded {
   readonly record: RunRecord;
   readonly events: readonly NetworkEvent[];
   /** The viewer's model, built from `record` and `events`. */
-  readonly run: Run;
+  readonly run: RunView;
 }
 
 export async function recordRun(
@@ -45,7 +45,7 @@ export async function recordRun(
     verdict,
     summary: summarizeVerdict(verdict),
   });
-  return { record, events, run: makeRun(record, readEvents(events)) };
+  return { record, events, run: makeRunView(record, readEvents(events)) };
 }
 
 export function readEvents(events: Iterable<NetworkEvent>): MessageReader {

@@ -3,7 +3,7 @@ import { missingDataNotices } from "../../src/view/run/descriptions.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
 import { makeEntryLister, type LogFilter } from "../../src/view/run/log-entries.ts";
 import { isMessageEcho, stripTimestamp } from "../../src/view/run/log-lines.ts";
-import { makeRun } from "../../src/view/run/run.ts";
+import { makeRunView } from "../../src/view/run/run.ts";
 import { recordRun } from "../support/view-run.ts";
 
 test.each([
@@ -42,7 +42,7 @@ describe("the event log", async () => {
     { time: 1500, event: "logs-truncated" },
   ];
   const reader = readJournal(journal.map((line) => JSON.stringify(line)).join("\n"));
-  const run = makeRun({ ...record, originMs: 0 }, reader);
+  const run = makeRunView({ ...record, originMs: 0 }, reader);
   const defaults = { selection: [], nodeFilter: "", tracedValue: undefined, search: "" };
   const list = (filter: Partial<LogFilter>) =>
     makeEntryLister(run)({ ...defaults, showsEchoes: false, ...filter });

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type Body } from "../../src/view/run/carried-values.ts";
 import { lostUpdateMessages } from "../../src/view/run/lost-update.ts";
-import { makeRun } from "../../src/view/run/run.ts";
+import { makeRunView } from "../../src/view/run/run.ts";
 import { messagesForOperations } from "../../src/view/run/selection.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 import { exchange, type Sent } from "./exchange.ts";
@@ -54,7 +54,7 @@ test("an operation's messages include the service calls that its node made befor
     ["n0", "c0", { type: "read_ok", in_reply_to: 1, value: 5 }],
     ...write("n0", 6),
   ]);
-  const run = makeRun({ ...record, originMs: 0 }, readEvents(events));
+  const run = makeRunView({ ...record, originMs: 0 }, readEvents(events));
   const messages = messagesForOperations(run, [{ f: "read", node: "n0", startMs: 0 }]);
   expect(messages.map(({ index }) => index)).toEqual([0, 3, 4, 5]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeRun } from "../../src/view/run/run.ts";
+import { makeRunView } from "../../src/view/run/run.ts";
 import { latencySvg } from "../../src/view/pictures/latency.ts";
 import { messagesSvg } from "../../src/view/pictures/messages.ts";
 import { PICTURED_STRATEGIES, renderPicture } from "../measure/pictures.ts";
@@ -95,7 +95,7 @@ describe("messages.svg", () => {
     expect(messagesSvg(run, { maxEvents: 10_000 })).not.toContain("The first ");
     const reader = readEvents(events.slice(0, 100));
     reader.addMissingEvents(1_000);
-    const truncated = makeRun(record, reader);
+    const truncated = makeRunView(record, reader);
     const shown = /The first (\d+) of ([\d,]+) events\./u.exec(messagesSvg(truncated));
     expect(Number(shown?.[2]?.replace(",", "")) - Number(shown?.[1])).toBe(1_000);
   });
@@ -107,7 +107,7 @@ describe("messages.svg", () => {
       type: MARKUP,
       text: JSON.stringify({ type: MARKUP }),
     }));
-    const run = makeRun(record, readEvents(withMarkup));
+    const run = makeRunView(record, readEvents(withMarkup));
     const svg = messagesSvg(run, { maxEvents: 20 });
     expect(svg).not.toContain("<script");
     expect(svg).toContain(

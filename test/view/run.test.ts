@@ -6,7 +6,7 @@ import { CLIENTS_LANE, layOutLanes } from "../../src/view/pictures/space-time.ts
 import { faultsAt, clusterStatusAt, parentsAt } from "../../src/view/run/cluster.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
 import { type NetworkEvent } from "../../src/view/run/messages.ts";
-import { makeRun, type Run } from "../../src/view/run/run.ts";
+import { makeRunView, type RunView } from "../../src/view/run/run.ts";
 import { advancePlayback, selectMessages } from "../../src/view/run/selection.ts";
 import { findValue, valueFromJson, extractValues } from "../../src/view/run/carried-values.ts";
 import {
@@ -137,7 +137,7 @@ test("a node with a protocol violation is shown as down for the rest of the run"
   const { record, events } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "tree");
   const reader = readEvents(events.filter(({ timeMs }) => timeMs < 800));
   reader.log({ timeMs: 800, node: "n1", text: "Node n1 exited", isViolation: true });
-  const run = makeRun({ ...record, lastOperationMs: 0 }, reader);
+  const run = makeRunView({ ...record, lastOperationMs: 0 }, reader);
   const [stop, ...others] = run.faults;
   expect(others).toEqual([]);
   const { startMs = NaN, endMs = NaN, nodes = [] } = stop ?? {};
@@ -155,7 +155,7 @@ test("a message keeps its type when its body is oddly formatted or missing", asy
   const withSpaces = `${prefix},"body":{ "in_reply_to": 1, "type": "read_ok" }}`;
   const withoutBody = JSON.stringify({ ...head, id: 2, type: "broadcast_ok" });
   const journal = `${withSpaces}\n${withoutBody}\n`;
-  const { messages, kinds } = makeRun(record, readJournal(journal));
+  const { messages, kinds } = makeRunView(record, readJournal(journal));
   expect(messages.map(({ type }) => type)).toEqual(["read_ok", "broadcast_ok"]);
   expect(kinds.map(({ name }) => name)).toEqual(["read", "broadcast"]);
 });
@@ -173,7 +173,7 @@ function push(timeMs: number, src: string, dest: string, ack?: true): NetworkEve
   return { timeMs, event: "send", id: timeMs, src, dest, type: "push", body };
 }
 
-function parentsObject(run: Run, atMs: number): unknown {
+function parentsObject(run: RunView, atMs: number): unknown {
   return Object.fromEntries(parentsAt(run, [], atMs));
 }
 
@@ -181,14 +181,14 @@ test("a peer is a node's parent for as long as the node requests acks from that 
   const { record: base } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
   const record = { ...base, originMs: 0 };
   const ackRequests = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
-  const run = makeRun(
+  const run = makeRunView(
     record,
     readEvents([...ackRequests, push(2, "n0", "n1"), push(3, "n1", "n0")]),
   );
   expect(parentsObject(run, 2)).toEqual({ n1: "n0", n2: "n1" });
   expect(parentsObject(run, 3)).toEqual({ n1: undefined, n2: "n1" });
   // If every push requests an ack, there is no tree.
-  expect(parentsObject(makeRun(record, readEvents(ackRequests)), 3)).toEqual({});
+  expect(parentsObject(makeRunView(record, readEvents(ackRequests)), 3)).toEqual({});
 });
 
 test("message kinds named after Object.prototype members get a colour too", () => {
@@ -210,7 +210,7 @@ test("readJournal skips a partial last line and counts the events lost to trunca
 
 test("a run without a journal has nodes and values but no messages", async () => {
   const { record } = await recordRun(TREE, "tree");
-  const run = makeRun(record);
+  const run = makeRunView(record);
   expect([run.hasJournal, run.messages.length]).toEqual([false, 0]);
   expect(run.nodes).toEqual(TREE.nodes);
   expect(getPropagation(run, 10).changes).toHaveLength(9);
@@ -230,7 +230,7 @@ test("a service is not counted as a node, and gets the last lane of the space-ti
     { timeMs: 1, event: "send", id: 1, src: "n1", dest: "lin-kv", type: "read" },
     { timeMs: 2, event: "send", id: 2, src: "n2", dest: "n1", type: "read" },
   ]);
-  const run = makeRun({ ...record, nodes: undefined }, reader);
+  const run = makeRunView({ ...record, nodes: undefined }, reader);
   expect([run.clients, run.nodes, run.services]).toEqual([["c1"], ["n1", "n2"], ["lin-kv"]]);
   const { labels, laneY } = layOutLanes(run, [CLIENTS_LANE], 5, () => 20);
   expect(labels).toEqual(["clients", "n1", "n2", "lin-kv"]);

@@ -7,7 +7,7 @@ import { expect, test } from "bun:test";
 import { nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { type Body } from "../../src/view/run/carried-values.ts";
 import { describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
-import { makeRun, type Run } from "../../src/view/run/run.ts";
+import { makeRunView, type RunView } from "../../src/view/run/run.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 import { exchange, type Sent } from "./exchange.ts";
 
@@ -22,7 +22,7 @@ function runWith(
   payload: Body,
   read: readonly number[] = [0, 1, 2],
   later: readonly Sent[] = [],
-): Run {
+): RunView {
   const sent: readonly Sent[] = [
     ["c0", "n0", { type: "broadcast", message: 1 }],
     ["c0", "n0", { type: "broadcast", message: 2 }],
@@ -33,11 +33,11 @@ function runWith(
     ["n1", "c1", { type: "read_ok", in_reply_to: 1, messages: read }],
   ];
   const values = { ...base.values, texts: ["1", "2", "0"], broadcastMs: [0, 200, 400] };
-  return makeRun({ ...base, values, originMs: 0 }, readEvents(exchange(sent)));
+  return makeRunView({ ...base, values, originMs: 0 }, readEvents(exchange(sent)));
 }
 
 /** Returns the values that the viewer finds in the `sync` message. */
-function carried({ messages }: Run): unknown {
+function carried({ messages }: RunView): unknown {
   return messages.find(({ type }) => type === "sync")?.values;
 }
 

@@ -2,7 +2,7 @@
 
 import { element } from "../../view/page/dom.ts";
 import { computeMetrics, type RunMetrics } from "../../view/run/metrics.ts";
-import { type Run } from "../../view/run/run.ts";
+import { type RunView } from "../../view/run/run.ts";
 import { formatTime } from "../../view/run/format.ts";
 import { countMissing } from "../answers.ts";
 
@@ -21,7 +21,7 @@ const COLUMNS: readonly Column[] = [
   ["Max latency", "maxLatencyMs", formatTime],
 ];
 
-export function comparison(names: readonly string[], runs: readonly Run[]): HTMLElement {
+export function comparison(names: readonly string[], runs: readonly RunView[]): HTMLElement {
   const metrics = runs.map(computeMetrics);
   const missing = runs.map(countMissing);
   const headers = ["", ...COLUMNS.map(([name]) => name)].map((text) =>

@@ -3,7 +3,7 @@
  * exercise.
  */
 
-import { type Run } from "../../view/run/run.ts";
+import { type RunView } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
 import { gradeGuess, type Answer } from "../answers.ts";
 import { LESSONS, type Lesson } from "../lessons.ts";
@@ -131,7 +131,7 @@ class LessonView {
    * the second strategy. Otherwise `other` is the same as `run`. `isModified` is true if the user
    * has changed the lesson's experiment.
    */
-  showResult(run: Run, other: Run, isModified: boolean): void {
+  showResult(run: RunView, other: RunView, isModified: boolean): void {
     const measured = this.#lesson.measure(run, other);
     if (!isModified) this.#original = measured;
     this.#showSource(run.record.name);

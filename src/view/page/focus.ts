@@ -7,7 +7,7 @@
 import { type RunRecord, type Suspects } from "../../harness/verdict/run-record.ts";
 import { exceedsMessageLimit } from "../run/metrics.ts";
 import { type Message } from "../run/messages.ts";
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import { messagesForReason } from "../run/selection.ts";
 import { describeTrace } from "../run/descriptions.ts";
 import { findValue } from "../run/carried-values.ts";
@@ -53,7 +53,7 @@ const MAX_FINAL_MESSAGES = 20;
  * reason that has related messages, and the caption is that reason's text. The page already shows
  * the opening line of `reasons[0]` next to the verdict, so the caption omits that line.
  */
-export function failureMessages(run: Run): FailureMessages | undefined {
+export function failureMessages(run: RunView): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
   if (stopped !== undefined) {
     const [name = ""] = run.faults.find(({ kind }) => kind === "stop")?.nodes ?? [];

@@ -7,7 +7,7 @@ import { getErrorMessage } from "../../node/errors.ts";
 import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { makeJournalReader } from "../run/journal.ts";
 import { type MessageReader } from "../run/messages.ts";
-import { makeRun } from "../run/run.ts";
+import { makeRunView } from "../run/run.ts";
 import { brand, element } from "./dom.ts";
 import { showInitialFocus } from "./focus.ts";
 import { themeSwitch } from "./theme.ts";
@@ -29,7 +29,7 @@ async function showReport(): Promise<void> {
     const loading = element("p", { class: "note", text: "Loading messages…" });
     main.replaceChildren(element("section", { class: "board" }, [verdictLine(record), loading]));
     await waitForPaint();
-    viewer = mountViewer(main, makeRun(record, await readMessages()));
+    viewer = mountViewer(main, makeRunView(record, await readMessages()));
     showInitialFocus(viewer.state);
     requestAnimationFrame(() => {
       document.documentElement.dataset["ready"] = "true";

@@ -10,7 +10,7 @@ import {
   type Link,
 } from "../run/cluster.ts";
 import { type Message } from "../run/messages.ts";
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import {
   initialRange,
   defaultHiddenKinds,
@@ -63,7 +63,7 @@ const MIN_RANGE_MS = 0.05;
 type Listener = (state: ViewerState, before: View | undefined) => void;
 
 export class ViewerState {
-  readonly run: Run;
+  readonly run: RunView;
   readonly countsAt: (atMs: number) => ValueCounts;
   readonly links: readonly Link[];
   /** The map layouts that suit this run, best first. */
@@ -82,7 +82,7 @@ export class ViewerState {
    * `before` is the viewer state of the previous run. Any of its view settings that also apply to
    * this run are carried over.
    */
-  constructor(run: Run, before?: ViewerState) {
+  constructor(run: RunView, before?: ViewerState) {
     this.run = run;
     this.countsAt = makeValueCounter(run);
     this.links = findLinks(run);

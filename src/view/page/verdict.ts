@@ -3,7 +3,7 @@
 import { findStackTraces } from "../../harness/run/stack-traces.ts";
 import { type RunRecord, type Suspects } from "../../harness/verdict/run-record.ts";
 import { exceedsMessageLimit, computeMetrics, computeMessageUsage } from "../run/metrics.ts";
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import { messagesForReason } from "../run/selection.ts";
 import { capitalise, truncate } from "../run/format.ts";
 import { cycleDiagram } from "./cycle.ts";
@@ -15,7 +15,7 @@ import { findValue } from "../run/carried-values.ts";
 /**
  * The one-line summary. Pages that can run several node programs pass `name` to say which one ran.
  */
-export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLElement {
+export function verdictLine(record: RunRecord, run?: RunView, name?: string): HTMLElement {
   const { validity, title } = record.verdict;
   // A run can pass Maelstrom's check and still have a real problem, such as a value that one node
   // never received. The badge then shows a warning.
@@ -49,7 +49,7 @@ function summaryLine({ stopped, verdict }: RunRecord): string {
  * evidence is a breakdown of the messages. Otherwise, if a node failed, the evidence is that node's
  * final log lines.
  */
-export function evidence(run: Run): readonly HTMLElement[] {
+export function evidence(run: RunView): readonly HTMLElement[] {
   if (exceedsMessageLimit(run)) return [usageTable(run)];
   const [, ...lines] = run.record.stopped?.split("\n") ?? [];
   return lines.join("") === "" ? [] : [errorOutput(lines)];
@@ -79,7 +79,7 @@ function errorOutput(lines: readonly string[]): HTMLElement {
 
 const USAGE_COLUMNS = ["Server messages", "new value", "redundant", "no value"] as const;
 
-function usageTable(run: Run): HTMLElement {
+function usageTable(run: RunView): HTMLElement {
   const rows = computeMessageUsage(run).map(
     ({ type, isReply, count: total, useful, redundant, empty }) => {
       const cells = [useful, redundant, empty].map((count) => {
@@ -104,7 +104,7 @@ const MESSAGE_COUNT_TOOLTIP =
  * The number of messages among nodes and services, in total and per operation. The counts are
  * omitted if they are unknown, or if the run has a single node and no services.
  */
-function messageCounts(run: Run): readonly HTMLElement[] {
+function messageCounts(run: RunView): readonly HTMLElement[] {
   const hasFullJournal = run.hasJournal && run.missingEvents === 0;
   const isKnown = run.record.verdict.serverMessages !== undefined || hasFullJournal;
   if (!isKnown || (run.nodes.length === 1 && run.services.length === 0)) return [];

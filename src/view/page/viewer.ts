@@ -1,6 +1,6 @@
 /** Assembles the viewer for a run. Used by both report.html and `eddy play`. */
 
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import { missingDataNotices } from "../run/descriptions.ts";
 import { mountCharts } from "./charts.ts";
 import { displayOptions, legend, valueControl, zoomControl } from "./controls.ts";
@@ -40,7 +40,7 @@ interface ViewerOptions {
  * Replaces the contents of `root` with a viewer. The verdict, map and diagram fill the window, and
  * the detailed sections follow below.
  */
-export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions = {}): Viewer {
+export function mountViewer(root: HTMLElement, run: RunView, options: ViewerOptions = {}): Viewer {
   const state = new ViewerState(run, options.before);
   const lifetime = new AbortController();
   const playback = playbackControls(state);

@@ -6,7 +6,7 @@
 
 import { scaleLinear } from "d3-scale";
 import { stableLatencies } from "../run/metrics.ts";
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import { formatCoordinate, tooltip, svgDocument, tag, text } from "./svg.ts";
 
 const WIDTH = 800;
@@ -16,7 +16,7 @@ const RIGHT = WIDTH - 20;
 const TOP = 44;
 const BOTTOM = HEIGHT - 46;
 
-export function latencySvg({ record, faults, endMs }: Run): string {
+export function latencySvg({ record, faults, endMs }: RunView): string {
   const latencies = stableLatencies(record);
   const maxLatencyMs = latencies.reduce((max, { latencyMs = 0 }) => Math.max(max, latencyMs), 1);
   const x = scaleLinear([0, endMs / 1000], [LEFT, RIGHT]);

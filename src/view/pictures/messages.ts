@@ -11,7 +11,7 @@
 import { mapPalette } from "../palette.ts";
 import { binarySearch, itemAt } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
-import { type Run } from "../run/run.ts";
+import { type RunView } from "../run/run.ts";
 import { describeTiming } from "../run/descriptions.ts";
 import { type Value } from "../run/carried-values.ts";
 import { messagesCarrying, getPropagation } from "../run/trace.ts";
@@ -54,7 +54,7 @@ const LEFT = 74;
 const RIGHT = 34;
 const FOOTER = 30;
 
-export function messagesSvg(run: Run, options: MessagesSvgOptions = {}): string {
+export function messagesSvg(run: RunView, options: MessagesSvgOptions = {}): string {
   const { fromMs = -Infinity, toMs = Infinity, value, maxEvents = MAX_EVENTS } = options;
   const messages =
     value === undefined
@@ -127,7 +127,7 @@ function eventIndices({ sendIndex, endIndex, copies }: Message): readonly number
  * the edge of the plot therefore still has a point to aim at.
  */
 function makeScene(
-  run: Run,
+  run: RunView,
   events: readonly number[],
   shown: readonly Message[],
   parts: string[],
@@ -193,7 +193,7 @@ function timeLabels(scene: Scene, events: readonly number[]): string[] {
 }
 
 /** A legend with the colour of each message kind shown. */
-function legend(run: Run, shown: readonly Message[], y: number): string[] {
+function legend(run: RunView, shown: readonly Message[], y: number): string[] {
   const used = new Set(shown.map(({ kind }) => kind));
   let x = LEFT;
   const parts: string[] = [];

@@ -11,7 +11,7 @@
 import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
 import { type ColourName } from "../palette.ts";
-import { type Fault, type ValueChange, type Run } from "../run/run.ts";
+import { type Fault, type ValueChange, type RunView } from "../run/run.ts";
 
 /** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
@@ -49,7 +49,7 @@ export interface Colours extends Readonly<Record<ColourName, string>> {
 
 export interface Scene extends Lanes {
   readonly pen: Pen;
-  readonly run: Run;
+  readonly run: RunView;
   readonly colours: Colours;
   /** Plot bounds in pixels. */
   readonly left: number;
@@ -82,7 +82,7 @@ export const CLIENTS_LANE = "clients";
  * lane, pass `[CLIENTS_LANE]` as `clients`.
  */
 export function layOutLanes(
-  { nodes, services }: Run,
+  { nodes, services }: RunView,
   clients: readonly string[],
   top: number,
   getLaneHeight: (count: number) => number,

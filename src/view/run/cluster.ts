@@ -6,7 +6,7 @@
 
 import { grid } from "../../node/topology.ts";
 import { binarySearch } from "./arrays.ts";
-import { type Fault, type Run } from "./run.ts";
+import { type Fault, type RunView } from "./run.ts";
 
 export interface ValueCounts {
   /** Number of values broadcast so far. */
@@ -20,7 +20,7 @@ export interface ValueCounts {
  * million times during a lengthy run, so the timestamps of these changes are sorted once, and each
  * call uses binary search.
  */
-export function makeValueCounter({ nodes, values }: Run): (atMs: number) => ValueCounts {
+export function makeValueCounter({ nodes, values }: RunView): (atMs: number) => ValueCounts {
   const broadcasts: number[] = [];
   const gains = new Map(nodes.map((node) => [node, [] as number[]]));
   const losses = new Map(nodes.map((node) => [node, [] as number[]]));
@@ -47,7 +47,7 @@ export function makeValueCounter({ nodes, values }: Run): (atMs: number) => Valu
   };
 }
 
-export function faultsAt({ faults, endMs: runEndMs }: Run, timeMs: number): readonly Fault[] {
+export function faultsAt({ faults, endMs: runEndMs }: RunView, timeMs: number): readonly Fault[] {
   return faults.filter(
     // A fault that is never healed ends when the run does, but is still active at that instant.
     ({ startMs, endMs }) => startMs <= timeMs && (timeMs < endMs || endMs === runEndMs),
@@ -65,7 +65,7 @@ export interface ClusterStatus {
   readonly groups: readonly (readonly string[])[];
 }
 
-export function clusterStatusAt(run: Run, timeMs: number): ClusterStatus {
+export function clusterStatusAt(run: RunView, timeMs: number): ClusterStatus {
   const faults = faultsAt(run, timeMs);
   const cuts = mergeCuts(faults);
   const nodesAffectedBy = (...kinds: readonly Fault["kind"][]): ReadonlySet<string> =>
@@ -125,7 +125,7 @@ export function connectedComponents(
  */
 export type Link = readonly [a: string, b: string];
 
-export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
+export function findLinks({ messages, nodes, services }: RunView): readonly Link[] {
   const names = [...nodes, ...services];
   const targets = new Map(names.map((name) => [name, new Set<string>()]));
   for (const { src, dest } of messages) targets.get(src)?.add(dest);
@@ -145,7 +145,11 @@ export type Parents = ReadonlyMap<string, string | undefined>;
  * If the messages reveal no parents at all, the first node of each link is taken as the parent of
  * the second.
  */
-export function parentsAt({ parentChanges }: Run, links: readonly Link[], atMs: number): Parents {
+export function parentsAt(
+  { parentChanges }: RunView,
+  links: readonly Link[],
+  atMs: number,
+): Parents {
   if (!hasKnownParents(parentChanges)) return new Map(links.map(([a, b]) => [b, a]));
   const parents = new Map<string, string | undefined>();
   for (const { timeMs, node, parent } of parentChanges) {
@@ -154,7 +158,7 @@ export function parentsAt({ parentChanges }: Run, links: readonly Link[], atMs: 
   return parents;
 }
 
-function hasKnownParents(parentChanges: Run["parentChanges"]): boolean {
+function hasKnownParents(parentChanges: RunView["parentChanges"]): boolean {
   return parentChanges.some(({ parent }) => parent !== undefined);
 }
 
@@ -166,7 +170,7 @@ export type Layout = "tree" | "grid" | "line" | "circle";
  * because services are drawn in the centre of the circle.
  */
 export function suitableLayouts(
-  { nodes, parentChanges, services }: Run,
+  { nodes, parentChanges, services }: RunView,
   links: readonly Link[],
 ): readonly Layout[] {
   if (services.length > 0) return ["circle"];

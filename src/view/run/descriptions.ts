@@ -9,7 +9,7 @@ import { mergeCuts, faultsAt, connectedComponents, type ValueCounts } from "./cl
 import { formatLabel } from "./labels.ts";
 import { itemAt } from "./arrays.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
-import { type Fault, type Run } from "./run.ts";
+import { type Fault, type RunView } from "./run.ts";
 import { findValue, type Value } from "./carried-values.ts";
 import { valuesHeldBy, holdersAt, propagationMs, getPropagation } from "./trace.ts";
 import { plural, capitalise, truncate, formatTime } from "./format.ts";
@@ -19,7 +19,7 @@ import { plural, capitalise, truncate, formatTime } from "./format.ts";
  * `tracedValue` is given, only the spread of that value is described.
  */
 export function describeCluster(
-  run: Run,
+  run: RunView,
   counts: ValueCounts,
   atMs: number,
   tracedValue?: Value,
@@ -29,7 +29,7 @@ export function describeCluster(
 }
 
 function describeValues(
-  run: Run,
+  run: RunView,
   { broadcast, onNode }: ValueCounts,
   atMs: number,
   tracedValue?: Value,
@@ -93,7 +93,7 @@ const RECENT_MESSAGE_COUNT = 6;
  * Describes a node at `atMs`. Returns a title, then lines for its values, missing values and recent
  * messages.
  */
-export function describeNode(run: Run, node: string, atMs: number): readonly string[] {
+export function describeNode(run: RunView, node: string, atMs: number): readonly string[] {
   const { record, messages } = run;
   const held = new Set(valuesHeldBy(run, node, atMs));
   const sent = record.values.texts.filter(
@@ -161,7 +161,7 @@ const MAX_LISTED_NODES = 8;
  * Describes how far a value spread. If some nodes never received the value, the text names those
  * nodes, and gives the cause if the recorded messages show one.
  */
-export function describeTrace(run: Run, value: Value): string {
+export function describeTrace(run: RunView, value: Value): string {
   const caveat = opaqueProtocolCaveat(run);
   return caveat === undefined
     ? describeSpread(run, value)
@@ -172,7 +172,7 @@ export function describeTrace(run: Run, value: Value): string {
  * Describes where a value was observed. This is used when the viewer cannot decode some messages,
  * in which case the value may have spread further than the viewer can tell.
  */
-function describeSeenOn(run: Run, value: Value): string {
+function describeSeenOn(run: RunView, value: Value): string {
   const { nodes } = run;
   const name = `Value ${truncate(`${value}`)}`;
   if (getPropagation(run, value).broadcastMs === undefined) return describeSpread(run, value);
@@ -189,7 +189,7 @@ function formatGroup(group: readonly string[], nodes: readonly string[]): string
     : formatList(group);
 }
 
-function describeSpread(run: Run, value: Value): string {
+function describeSpread(run: RunView, value: Value): string {
   const { nodes } = run;
   const name = `value ${truncate(`${value}`)}`;
   const { broadcastMs, changes } = getPropagation(run, value);
@@ -219,7 +219,7 @@ function describeSpread(run: Run, value: Value): string {
  * Returns a clause that explains why `nodes` never received a value, such as
  * ": it was never forwarded". Returns "" if the cause is unknown.
  */
-function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): string {
+function explainMissedValue(run: RunView, value: Value, nodes: readonly string[]): string {
   if (!run.hasJournal || run.missingEvents > 0) return "";
   const sent = run.messages.filter(
     ({ kind, values, dest }) => !kind.isClient && nodes.includes(dest) && values.includes(value),
@@ -238,7 +238,7 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
  * Returns a warning that nodes may have more values than the viewer can detect. Returns undefined
  * if the run has no opaque messages. A message is opaque if the viewer cannot decode its payload.
  */
-function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
+function opaqueProtocolCaveat({ opaqueKinds }: RunView): string | undefined {
   if (opaqueKinds.length === 0) return undefined;
   const kinds = truncate(formatList(opaqueKinds.map(({ name }) => name)), 80);
   return `eddy cannot decode the values in ${kinds} messages, so a node may have a value before a read shows it.`;
@@ -250,7 +250,7 @@ export function describeLogTruncation(timeMs: number): string {
 }
 
 /** Explains which parts of the run are missing from the report, and why. */
-export function missingDataNotices(run: Run): readonly string[] {
+export function missingDataNotices(run: RunView): readonly string[] {
   const { record, messages, eventMs, missingEvents, hasJournal } = run;
   const hasValues = record.values.texts.length > 0;
   const notices: string[] = [];

@@ -8,7 +8,7 @@ import { describeLogTruncation } from "./descriptions.ts";
 import { truncate } from "./format.ts";
 import { isMessageEcho, stripTimestamp } from "./log-lines.ts";
 import { type LogLine, type Message } from "./messages.ts";
-import { type Run } from "./run.ts";
+import { type RunView } from "./run.ts";
 import { type MessageFilter, type MessageSelection } from "./selection.ts";
 import { getPropagation } from "./trace.ts";
 
@@ -42,7 +42,7 @@ export interface LogEntries {
  * Returns a function that lists the entries that match a filter. The log lines are converted to
  * entries once, here, rather than on every call.
  */
-export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
+export function makeEntryLister(run: RunView): (filter: LogFilter) => LogEntries {
   const logs = run.logs.map(toLogEntry);
   const { logsTruncatedMs: timeMs } = run;
   const notices =

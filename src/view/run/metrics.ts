@@ -3,7 +3,7 @@
 import { type RunRecord } from "../../harness/verdict/run-record.ts";
 import { itemAt } from "./arrays.ts";
 import { isRequest, type Message } from "./messages.ts";
-import { type Run } from "./run.ts";
+import { type RunView } from "./run.ts";
 
 export interface RunMetrics {
   /** Number of values broadcast. */
@@ -23,7 +23,7 @@ export interface RunMetrics {
   readonly maxLatencyMs: number | undefined;
 }
 
-export function computeMetrics(run: Run): RunMetrics {
+export function computeMetrics(run: RunView): RunMetrics {
   const { verdict, values } = run.record;
   const { outcomes, latencyMs, texts } = values;
   const { total, perOperation } = verdict.serverMessages ?? countServerMessages(run);
@@ -49,7 +49,7 @@ export function computeMetrics(run: Run): RunMetrics {
 function countServerMessages({
   kinds,
   messages,
-}: Run): NonNullable<RunRecord["verdict"]["serverMessages"]> {
+}: RunView): NonNullable<RunRecord["verdict"]["serverMessages"]> {
   const total = kinds.reduce((sum, kind) => sum + (kind.isClient ? 0 : kind.count), 0);
   const operations = messages.filter(isRequest).length;
   return { total, perOperation: operations === 0 ? undefined : total / operations };
@@ -62,7 +62,7 @@ interface ClientRequest {
 }
 
 /** Client requests in send order, excluding init and topology. */
-export function clientRequests({ messages }: Run): readonly ClientRequest[] {
+export function clientRequests({ messages }: RunView): readonly ClientRequest[] {
   const replyTimes = new Map<number, number>();
   for (const { request, endMs } of messages) if (endMs < Infinity) replyTimes.set(request, endMs);
   return messages.filter(isRequest).map((message) => {
@@ -107,7 +107,7 @@ interface MessageUsage {
   readonly empty: number;
 }
 
-export function computeMessageUsage({ messages, values }: Run): readonly MessageUsage[] {
+export function computeMessageUsage({ messages, values }: RunView): readonly MessageUsage[] {
   const gains = new Set<number>();
   for (const { changes } of values.values()) {
     for (const { eventIndex, isGain } of changes) if (isGain) gains.add(eventIndex);
@@ -133,7 +133,7 @@ function isReply({ type, request }: Message): boolean {
 }
 
 /** True if the run breaks its challenge's limit on messages per operation. */
-export function exceedsMessageLimit(run: Run): boolean {
+export function exceedsMessageLimit(run: RunView): boolean {
   const { challenge } = run.record;
   const { perOperation = 0 } = computeMetrics(run);
   return challenge !== undefined && perOperation >= challenge.serverMessagesPerOperation;

@@ -20,7 +20,7 @@ import {
 import { parseValue, type Value } from "./carried-values.ts";
 import { addInferredValues, findOpaqueKinds } from "./value-fields.ts";
 
-export interface Run extends Omit<Network, "events"> {
+export interface RunView extends Omit<Network, "events"> {
   readonly record: RunRecord;
   /** False if the run's network events are not available. `messages` is then empty. */
   readonly hasJournal: boolean;
@@ -71,7 +71,7 @@ export interface ValueChange {
 /**
  * Builds the model. If `journal` is given, it must already have received all of the run's events.
  */
-export function makeRun(record: RunRecord, journal?: MessageReader): Run {
+export function makeRunView(record: RunRecord, journal?: MessageReader): RunView {
   const { events, ...network } = (journal ?? makeMessageReader()).finish(record);
   const { messages, eventMs, parentChanges, logs } = network;
   const hasValues = record.values.texts.length > 0;

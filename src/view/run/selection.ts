@@ -5,7 +5,7 @@ import { binarySearch } from "./arrays.ts";
 import { type OperationRecord, type RunRecord } from "../../harness/verdict/run-record.ts";
 import { lostUpdateMessages } from "./lost-update.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
-import { type Run } from "./run.ts";
+import { type RunView } from "./run.ts";
 import { type Value } from "./carried-values.ts";
 import { messagesCarrying, getPropagation, trimTrace } from "./trace.ts";
 
@@ -29,7 +29,7 @@ export interface MessageSelection {
 }
 
 export function selectMessages(
-  run: Run,
+  run: RunView,
   { hiddenKinds, nodeFilter, tracedValue, pinnedMessages }: MessageFilter,
 ): MessageSelection {
   const messages =
@@ -50,7 +50,7 @@ export type TimeRange = readonly [fromMs: number, toMs: number];
  * messages outside the range, but never omits one inside it.
  */
 export function messagesNear(
-  { maxFlightMs }: Run,
+  { maxFlightMs }: RunView,
   selection: readonly Message[],
   [fromMs, toMs]: TimeRange,
 ): readonly Message[] {
@@ -71,7 +71,7 @@ const MAX_INITIAL_MESSAGES = 400;
  * `INITIAL_RANGE_HOPS` hops wide, unless that would cover too few or too many messages.
  */
 export function initialRange(
-  { startMs, endMs }: Run,
+  { startMs, endMs }: RunView,
   { selection, hopMs }: MessageSelection,
 ): TimeRange {
   const fromMs = Math.max(startMs, -0.5);
@@ -94,7 +94,7 @@ export function enclosingRange(
 
 /** The messages that illustrate one of the failure reasons in the verdict. */
 export function messagesForReason(
-  run: Run,
+  run: RunView,
   { operations, overwrite }: RunRecord["verdict"]["reasons"][number],
 ): readonly Message[] {
   if (overwrite !== undefined) return lostUpdateMessages(run.messages, overwrite.messageId);
@@ -113,7 +113,7 @@ const MAX_CLOCK_SKEW_MS = 50;
  * are matched by node, type and time.
  */
 export function messagesForOperations(
-  { messages }: Run,
+  { messages }: RunView,
   operations: readonly OperationRecord[],
 ): readonly Message[] {
   const requests = new Set<number>();
@@ -158,7 +158,7 @@ const MAX_TRACE_MESSAGES = 400;
  * The time range over which a value propagated. `selection` must consist of the messages that
  * carried the value.
  */
-export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
+export function traceRange(run: RunView, selection: readonly Message[], value: Value): TimeRange {
   const { changes } = getPropagation(run, value);
   const carriers = trimTrace(run, value, selection.slice(0, MAX_TRACE_MESSAGES));
   return enclosingRange(carriers, [
@@ -206,7 +206,7 @@ const IDLE_PLAYBACK_MS = 100;
  * playback goes, so that long idle periods pass quickly.
  */
 export function advancePlayback(
-  run: Run,
+  run: RunView,
   { selection, hopMs }: MessageSelection,
   fromMs: number,
   elapsedMs: number,
@@ -228,7 +228,7 @@ export function advancePlayback(
  * The message kinds to hide by default: setup messages, and the reads with which clients poll for
  * broadcast values. If the run has no other messages, nothing is hidden.
  */
-export function defaultHiddenKinds({ kinds, record }: Run): ReadonlySet<string> {
+export function defaultHiddenKinds({ kinds, record }: RunView): ReadonlySet<string> {
   const hidden = [...SETUP_KIND_IDS];
   // Reads are background noise only in workloads that broadcast values. `texts` lists those values.
   if (record.values.texts.length > 0) hidden.push("client read");

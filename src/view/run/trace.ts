@@ -1,19 +1,19 @@
 /** Traces a single value: the messages that carried it and when each node held it. */
 
 import { type Message } from "./messages.ts";
-import { type Run, type Propagation } from "./run.ts";
+import { type RunView, type Propagation } from "./run.ts";
 import { type Value } from "./carried-values.ts";
 
 const NO_PROPAGATION: Propagation = { broadcastMs: undefined, changes: [] };
 
 /** Returns how a value propagated. `changes` is empty if the value is not in the run. */
-export function getPropagation({ values }: Run, value: Value | undefined): Propagation {
+export function getPropagation({ values }: RunView, value: Value | undefined): Propagation {
   return (value !== undefined && values.get(value)) || NO_PROPAGATION;
 }
 
 /** The nodes that hold a value at `atMs`, by default at the end of the run. */
 export function holdersAt(
-  run: Run,
+  run: RunView,
   value: Value | undefined,
   atMs: number = Infinity,
 ): ReadonlySet<string> {
@@ -27,7 +27,7 @@ export function holdersAt(
 }
 
 /** Time from a value's broadcast until every node holds it; undefined if that never happens. */
-export function propagationMs(run: Run, value: Value | undefined): number | undefined {
+export function propagationMs(run: RunView, value: Value | undefined): number | undefined {
   const { broadcastMs = NaN, changes } = getPropagation(run, value);
   let holders = 0;
   const last = changes.find(({ isGain }) => {
@@ -41,7 +41,7 @@ export function propagationMs(run: Run, value: Value | undefined): number | unde
  * The messages that carried a value, and their replies, in send order. Replies to client reads are
  * excluded, because once the value has spread, every such reply contains it.
  */
-export function messagesCarrying({ messages }: Run, value: Value): readonly Message[] {
+export function messagesCarrying({ messages }: RunView, value: Value): readonly Message[] {
   const carriers = new Set<number>();
   return messages.filter(({ index, kind, values, request }) => {
     if (values.includes(value) && kind.id !== "client read") carriers.add(index);
@@ -57,7 +57,7 @@ export function messagesCarrying({ messages }: Run, value: Value): readonly Mess
  * some node never received the value, nothing is removed, because the messages may show why.
  */
 export function trimTrace(
-  run: Run,
+  run: RunView,
   value: Value,
   messages: readonly Message[],
 ): readonly Message[] {
@@ -73,7 +73,7 @@ export function trimTrace(
 }
 
 /** The JSON text of each value that a node holds at `atMs`. */
-export function valuesHeldBy({ values }: Run, node: string, atMs: number): readonly string[] {
+export function valuesHeldBy({ values }: RunView, node: string, atMs: number): readonly string[] {
   const held = [...values].filter(([, { changes }]) => {
     const last = changes.findLast((change) => change.node === node && change.timeMs <= atMs);
     return last?.isGain === true;
