@@ -3,11 +3,14 @@
 import { pluralize } from "../history/text.ts";
 import { type Pool } from "../pool/pool.ts";
 import { conclude, withoutShrinking, type Conclusion } from "./conclude.ts";
-import { type Finding, type Suspect } from "./confirm.ts";
-import { type Coverage } from "./coverage.ts";
-import { FOLLOW_UP_MS, Search, WIND_DOWN_MS, type SearchObserver } from "./search.ts";
+import {
+  FOLLOW_UP_MS,
+  Search,
+  WIND_DOWN_MS,
+  type SearchObserver,
+  type SearchResult,
+} from "./search.ts";
 import { type FuzzOptions } from "./space.ts";
-import { isSelfEvident } from "./suspects.ts";
 
 export interface FuzzObserver extends SearchObserver {
   /** Receives a status line several times a second. */
@@ -16,14 +19,10 @@ export interface FuzzObserver extends SearchObserver {
   onShrinkError?(error: unknown): void;
 }
 
-export interface FuzzResult {
-  readonly coverage: Coverage;
-  readonly realTimeRunCount: number;
+export interface FuzzResult extends SearchResult {
   readonly searchMs: number;
-  /** The failure to report, after shrinking. Undefined if none was found. */
+  /** The finding, after shrinking. */
   readonly conclusion: Conclusion | undefined;
-  /** A failure that the search has neither confirmed nor dismissed, if there is one. */
-  readonly undecided: Suspect | undefined;
 }
 
 const STATUS_INTERVAL_MS = 200;
@@ -42,10 +41,8 @@ export async function fuzz(
   }, STATUS_INTERVAL_MS);
   await search.run(signal).finally(() => clearInterval(timer));
   const searchMs = performance.now() - startMs;
-  const { coverage, realTimeRunCount, inconclusive, pending } = search;
-  const result = { coverage, realTimeRunCount, searchMs, undecided: inconclusive ?? pending[0] };
-
-  const finding = bestFinding(search);
+  const result = { ...search.result(), searchMs };
+  const { finding } = result;
   if (finding === undefined) return { ...result, conclusion: undefined };
   const overrunMs = Math.max(0, searchMs - options.seconds * 1000);
   const shrinkSeconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
@@ -56,18 +53,6 @@ export async function fuzz(
     return withoutShrinking(finding);
   });
   return { ...result, conclusion };
-}
-
-/**
- * Chooses the failure to report. The first choice is the search's `finding`, unless that finding
- * only shows that the nodes converge slowly. The second choice is a `pending` failure, which the
- * search had no time to confirm. Such a failure qualifies only if a single occurrence proves a bug,
- * as it does for a wrong result. The last choice is a finding of slow convergence.
- */
-function bestFinding({ finding, pending }: Search): Finding | undefined {
-  if (finding !== undefined && finding.status !== "slow") return finding;
-  const evident = pending.find(({ failure }) => isSelfEvident(failure));
-  return evident === undefined ? finding : { ...evident, status: "seen-once" };
 }
 
 function describeProgress({ seconds }: FuzzOptions, search: Search, elapsedMs: number): string {

@@ -13,7 +13,7 @@ import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { Coverage } from "./coverage.ts";
 import { generateRun } from "./generate.ts";
 import { type FuzzOptions } from "./space.ts";
-import { dependsOnSpeed, suspectsIn, withLongRecovery } from "./suspects.ts";
+import { dependsOnSpeed, isSelfEvident, suspectsIn, withLongRecovery } from "./suspects.ts";
 
 /** The extra time allowed for confirming and shrinking after the time budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
@@ -60,6 +60,15 @@ const COST_PER_ENTRY_MS = 50;
 export interface SearchObserver {
   /** Called for each generated run that finishes. */
   onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
+}
+
+export interface SearchResult {
+  readonly coverage: Coverage;
+  readonly realTimeRunCount: number;
+  /** The failure to report, if one was found. */
+  readonly finding: Finding | undefined;
+  /** A failure that the search has neither confirmed nor dismissed, if there is one. */
+  readonly undecided: Suspect | undefined;
 }
 
 /** A finding with a higher rank is more serious. */
@@ -139,6 +148,16 @@ export class Search {
     if (signal.aborted) return;
     this.#fill();
     await this.#idle.promise;
+  }
+
+  result(): SearchResult {
+    const { coverage, realTimeRunCount, inconclusive, pending } = this;
+    return {
+      coverage,
+      realTimeRunCount,
+      finding: bestFinding(this),
+      undecided: inconclusive ?? pending[0],
+    };
   }
 
   #stop(): void {
@@ -309,6 +328,18 @@ function sleepUnlessAborted(delayMs: number, signal: AbortSignal): Promise<void>
     const timer = setTimeout(finish, delayMs);
     signal.addEventListener("abort", finish);
   });
+}
+
+/**
+ * Chooses the failure to report. The first choice is the search's `finding`, unless that finding
+ * only shows that the nodes converge slowly. The second choice is a `pending` failure, which the
+ * search had no time to confirm. Such a failure qualifies only if a single occurrence proves a bug,
+ * as it does for a wrong result. The last choice is a finding of slow convergence.
+ */
+function bestFinding({ finding, pending }: Search): Finding | undefined {
+  if (finding !== undefined && finding.status !== "slow") return finding;
+  const evident = pending.find(({ failure }) => isSelfEvident(failure));
+  return evident === undefined ? finding : { ...evident, status: "seen-once" };
 }
 
 function statusRank(finding: Finding | undefined): number {
