@@ -1,16 +1,17 @@
 /**
- * `make bench`: compares eddy's CPU time, latency and memory with those of three other nodes that
- * implement the `relay` strategy: a reference in C, and idiomatic baselines for Bun and Node.js.
- * Absolute times on a shared machine mean little, so the programs take turns, and each result is
- * also shown as a multiple of the C reference's result.
+ * `make bench`: compares eddy's CPU time, latency and memory with those of four other nodes that
+ * implement the `relay` strategy: a bare Bun loop (the floor), a reference in C, and idiomatic
+ * baselines for Bun and Node.js. Absolute times on a shared machine mean little, so the programs
+ * take turns, and each result is also shown as a multiple of the floor's result.
  *
- *     bun test/speed/run.ts [--full] [--against EDDY]
+ *     bun test/speed/run.ts [--full] [--against EDDY] [--rows REGEXP] [--rounds N]
  *
  * The default run takes about two minutes. `--full` runs more rounds, and also runs the idiomatic
  * baselines on the largest inputs. In addition, `--full` measures the cost of the test harness,
  * eddy's memory after millions of messages, and the CPU time of the `tree` strategy at the root and
  * at a leaf.
- * `--against` adds columns for another eddy executable, for paired comparisons.
+ * `--against` adds columns for another eddy executable, for paired comparisons. `--rows` selects
+ * rows of the main table by title.
  */
 
 import { parseArgs } from "node:util";
@@ -26,8 +27,8 @@ import {
   startupMillis,
 } from "./measurements.ts";
 import {
+  compileBaseline,
   compileReference,
-  compileSmallest,
   measureUsage,
   eddyRunners,
   idiomaticRunners,
@@ -41,15 +42,24 @@ const CELL_WIDTH = 16;
 const MIB = 1024 * 1024;
 
 const { values: options } = parseArgs({
-  options: { full: { type: "boolean", default: false }, against: { type: "string" } },
+  options: {
+    full: { type: "boolean", default: false },
+    against: { type: "string" },
+    rows: { type: "string", default: "" },
+    rounds: { type: "string" },
+  },
 });
-const rounds = options.full ? 5 : 3;
+const rounds = Number(options.rounds ?? (options.full ? 5 : 3));
+if (!Number.isInteger(rounds) || rounds < 1) throw new Error("--rounds must be a positive integer");
+const selectedRows = new RegExp(options.rows, "u");
 
 async function printComparison(): Promise<void> {
+  const floor = compileBaseline("floor");
   const reference = compileReference();
   const fast = [
     ...eddyRunners("eddy", executable()),
     ...(options.against === undefined ? [] : eddyRunners("other", options.against)),
+    floor,
     ...(reference === undefined ? [] : [reference]),
   ];
   const all = [...fast, ...idiomaticRunners()];
@@ -63,13 +73,14 @@ async function printComparison(): Promise<void> {
     measure: Measurement,
     measureOverhead?: Measurement,
   ): Promise<void> {
+    if (!selectedRows.test(title)) return;
     const results = await measureInterleaved(runners, measure, measureOverhead);
-    const baseline = reference && results.get(reference);
+    const baseline = results.get(floor);
     const cells = Array.from(results.values(), (result) => formatResult(result, baseline));
     printLine(title, cells);
   }
 
-  console.log(`Best of ${rounds} rounds. ×N is a multiple of the C reference; lower is better.\n`);
+  console.log(`Best of ${rounds} rounds. ×N is a multiple of the floor; lower is better.\n`);
   const names = all.map(({ name }) => name);
   printLine("", names);
   await printRow("broadcast, burst of 20,000 (µs CPU)", all, burstMicros(20_000));
@@ -79,7 +90,11 @@ async function printComparison(): Promise<void> {
   await printRow("read of 100,000 values (ms CPU)", large, ...readMillis(100_000));
   await printRow("request round trip, p50 (µs)", all, roundTripMicros);
   await printRow("spawn to init_ok, p50 (ms)", all, startupMillis);
-  await printRow("  smallest possible Bun executable (ms)", [compileSmallest()], startupMillis);
+  await printRow(
+    "  smallest possible Bun executable (ms)",
+    [compileBaseline("smallest")],
+    startupMillis,
+  );
   await printRow("resident, idle (MiB)", all, residentMibAfter(0));
   await printRow("resident, after 100,000 broadcasts (MiB)", all, residentMibAfter(100_000));
 }

@@ -55,16 +55,16 @@ export function compileReference(): Runner | undefined {
   return { name: "C", command: [path] };
 }
 
-/** Compiles baselines/smallest.ts with the same flags that are used to compile eddy. */
-export function compileSmallest(): Runner {
-  const path = join(TEMP_DIR, "smallest");
+/** Compiles a baseline with the same flags that are used to compile eddy. */
+export function compileBaseline(name: "floor" | "smallest"): Runner {
+  const path = join(TEMP_DIR, name);
   const replacements = new Map([
-    ["src/main.ts", join(BASELINES, "smallest.ts")],
+    ["src/main.ts", join(BASELINES, `${name}.ts`)],
     ["dist/eddy", path],
   ]);
   const args = packageJson.scripts.compile.split(" ").slice(1);
   run(process.execPath, ...args.map((arg) => replacements.get(arg) ?? arg));
-  return { name: "smallest", command: [path] };
+  return { name, command: [path] };
 }
 
 /** Runs a program on an input file, with pipes for stdin and stdout as in a real cluster. */
