@@ -17,7 +17,7 @@
  *       (host) => makeNode(host),
  *     );
  *
- * `MemoryHost` and `simulate` both require Bun. See src/node/README.md for complete examples.
+ * `MemoryHost` and `simulate` both require Bun. See src/docs/library.md for complete examples.
  */
 
 export { type NodeFactory } from "./harness/clusters/in-process/cluster.ts";

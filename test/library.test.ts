@@ -1,4 +1,4 @@
-/** Runs the example tests in src/node/README.md verbatim, as a reader would. */
+/** Runs the example tests in src/docs/library.md verbatim, as a reader would. */
 
 import { beforeAll, expect, test } from "bun:test";
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { sharedDirectory } from "./support/directory.ts";
 
 const ROOT = join(import.meta.dir, "..");
-const manual = await Bun.file(join(ROOT, "src/node/README.md")).text();
+const manual = await Bun.file(join(ROOT, "src/docs/library.md")).text();
 const programs = [...manual.matchAll(/```ts\n(import .* "bun:test";[^]*?)```/g)].map(
   ([, program = ""]) => program,
 );
@@ -20,7 +20,7 @@ beforeAll(() => {
   cpSync(join(ROOT, "src/examples/g-set.ts"), join(directory, "g-set.ts"));
 });
 
-test("the library's README contains a unit test and a simulation test", () => {
+test("the library's page contains a unit test and a simulation test", () => {
   expect(programs.length).toBe(2);
 });
 

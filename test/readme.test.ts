@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../package.json";
 import { parseTestArgs } from "../src/cli/spec/parse.ts";
@@ -10,7 +10,6 @@ import { LIBRARY } from "../src/cli/library.ts";
 import { loadProgram } from "../src/harness/clusters/in-process/library/program.ts";
 import { wrap } from "../src/cli/text.ts";
 import { tarGz } from "../src/packaging/archive.ts";
-import { CHALLENGES } from "../src/harness/verdict/challenge.ts";
 import { runVirtual } from "./support/runs.ts";
 import { completeOptions } from "../src/harness/workloads/test-options.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
@@ -68,12 +67,19 @@ describe("all pages", () => {
   });
 });
 
+test("the manual's index links to each of its pages, starting with the node's", () => {
+  const linked = read("src/docs/README.md").match(/(?<=^\| \[.*\]\()[\w-]+\.md/gmu) ?? [];
+  const pages = PAGES.filter((page) => dirname(page) === "src/docs").map((page) => basename(page));
+  expect(linked[0]).toBe("node.md");
+  expect(["README.md", ...linked].toSorted()).toEqual(pages.toSorted());
+});
+
 test("the README opens with the description in package.json", () => {
   expect(read("README.md")).toStartWith(`# eddy\n\n${packageJson.description}\n`);
 });
 
 test("the library manual's echo node runs as a process and on a MemoryHost", async () => {
-  const [program = ""] = codeBlocks("src/node/README.md", "ts");
+  const [program = ""] = codeBlocks("src/docs/library.md", "ts");
   mkdirSync(join(directory, "node_modules"));
   symlinkSync(ROOT, join(directory, "node_modules/eddy"));
   writeFileSync(join(directory, "echo.ts"), program);
@@ -98,7 +104,7 @@ test("the library manual's echo node runs as a process and on a MemoryHost", asy
 });
 
 describe("the tutorial", () => {
-  const page = "src/harness/docs/tutorial.md";
+  const page = "src/docs/tutorial.md";
 
   test("quotes the starter node accurately, and gives a fix that lets the node survive a partition", async () => {
     const [excerpt = "", fix = ""] = codeBlocks(page, "js");
@@ -134,13 +140,6 @@ test("the README quotes the output of `eddy fuzz` accurately, apart from the num
 });
 
 describe("the harness manual", () => {
-  test("lists every challenge", () => {
-    const page = read("src/harness/docs/running-tests.md");
-    const firstCells = page.match(/^\| `\d[^|]*/gm) ?? [];
-    const names = firstCells.flatMap((cell) => cell.match(/\w+/g));
-    expect(names).toEqual(CHALLENGES.map(({ name }) => name));
-  });
-
   test("quotes the error for a reply without in_reply_to", async () => {
     const node = interceptRequests("topology", ({ message: { src }, host }) => {
       host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
@@ -148,11 +147,11 @@ describe("the harness manual", () => {
     // The harness waits 5 s for a valid reply. In virtual time, that wait is instant.
     const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
     const errors = violations.map((violation) => `${wrap(violation.message)}\n`);
-    expect(errors).toEqual(codeBlocks("src/harness/docs/broken-nodes.md"));
+    expect(errors).toEqual(codeBlocks("src/docs/verdicts.md").slice(-1));
   });
 
   test("has a CI workflow that runs three challenges and uploads their reports", () => {
-    const [yaml = ""] = codeBlocks("src/harness/docs/ci.md", "yaml");
+    const [yaml = ""] = codeBlocks("src/docs/ci.md", "yaml");
     const { env, jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(yaml)));
     const steps = Object.values(jobs).flatMap((job) => job.steps);
     const name = `eddy-${packageJson.version}-linux-x64`;

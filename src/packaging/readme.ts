@@ -80,7 +80,7 @@ function furtherReading(eddy: string): string {
     ${eddy} --help
     ${eddy} test --help
 
-The full manual is in eddy's source repository, starting at its README. eddy is under the MIT licence; see \`LICENSE\`.
+The full manual is in eddy's source repository, in \`src/docs\`. eddy is under the MIT licence; see \`LICENSE\`.
 \`NOTICES\` lists the software that eddy bundles.
 `;
 }

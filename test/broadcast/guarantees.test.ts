@@ -1,5 +1,5 @@
 /**
- * Checks each cell of the table of delivery guarantees in src/broadcast/strategies/GUARANTEES.md.
+ * Checks each cell of the table of delivery guarantees in src/docs/strategies.md.
  */
 
 import { describe, expect, test } from "bun:test";

@@ -1,4 +1,4 @@
-/** One test case for each row of the "Bad input" table in src/node/README.md. */
+/** One test case for each row of the "Bad input" table in src/docs/node.md. */
 
 import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../support/messages.ts";
 import { broadcast, broadcastOk, read, readOk, forwarded } from "./cases.ts";

@@ -56,8 +56,8 @@ describe.each(HOSTS)("%s", (_name, run) => {
   );
 });
 
-test("src/node/README.md documents every bad-input case", async () => {
-  const manual = await Bun.file(`${import.meta.dir}/../../src/node/README.md`).text();
+test("src/docs/node.md documents every bad-input case", async () => {
+  const manual = await Bun.file(`${import.meta.dir}/../../src/docs/node.md`).text();
   const rows = manual.split("\n").map((row) => row.replace(/ +/g, " "));
   for (const { input, reply } of BAD_INPUT) expect(rows).toContain(`| ${input} | ${reply} |`);
 });

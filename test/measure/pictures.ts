@@ -1,5 +1,5 @@
 /**
- * Generates `.github/strategies/NAME.svg` for the READMEs. Each file is a diagram of one broadcast
+ * Generates `.github/strategies/NAME.svg` for the manual. Each file is a diagram of one broadcast
  * under the strategy NAME. Run with `make pictures`. The output is deterministic.
  */
 

@@ -129,8 +129,8 @@ test("latency.svg marks lost values", async () => {
   expect(latencySvg(run)).toContain(">✕ lost</text>");
 });
 
-test("every strategy diagram exists and is linked from the strategies README", () => {
-  const page = readFileSync(join(ROOT, "src/broadcast/strategies/README.md"), "utf8");
+test("every strategy diagram exists and is linked from the strategies page", () => {
+  const page = readFileSync(join(ROOT, "src/docs/strategies.md"), "utf8");
   for (const strategy of PICTURED_STRATEGIES) {
     expect(page).toContain(`.github/strategies/${strategy}.svg`);
     expect(existsSync(join(ROOT, `.github/strategies/${strategy}.svg`))).toBeTrue();
