@@ -53,7 +53,7 @@ bench: dist/eddy ## benchmark the node against baselines (ARGS=--full for every 
 	$(BUN) test/speed/run.ts $(ARGS)
 	$(BUN) test/speed/checkers.ts
 
-figures: dist/eddy ## remeasure the other figures in test/BENCHMARKS.md (takes an hour or more)
+figures: dist/eddy ## remeasure the other figures in src/docs/benchmarks.md (takes an hour or more)
 	$(BUN) test/measure/maelstrom.ts
 	$(BUN) test/measure/tree.ts
 	$(BUN) test/measure/tree.ts --real --rows "^tree|^direct"

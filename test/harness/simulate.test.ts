@@ -28,7 +28,7 @@ function expectNear(actual: number, expected: number): void {
 }
 
 describe("the simulated relay strategy matches measurements taken on Maelstrom", () => {
-  // The measurements are from test/BENCHMARKS.md. With 25 nodes, broadcasting one value takes 24
+  // The measurements are from src/docs/benchmarks.md. With 25 nodes, broadcasting one value takes 24
   // messages on a tree or a line. It takes 56 on a grid, where some pairs of neighbours send the
   // value to each other.
   const rows = [
