@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type ArchiveFile } from "../../src/packaging/archive.ts";
 import { TARGETS } from "../../src/packaging/build.ts";
@@ -24,6 +24,13 @@ test("every relative link in a shipped Markdown file points to a shipped file", 
     });
   expect(linked).toContain("examples/echo.ts");
   expect(linked.filter((link) => !files.some(({ path }) => path === link))).toEqual([]);
+});
+
+test("every source path that a shipped Markdown file names exists", () => {
+  const pages = [npmReadme(), ...examples().filter(({ path }) => path.endsWith(".md"))];
+  const paths = pages.flatMap((page) => decode(page).match(/(?<=`)src\/[^`]+/gu) ?? []);
+  expect(paths).toContain("src/docs/tutorial.md");
+  expect(paths.filter((path) => !existsSync(join(import.meta.dir, "../..", path)))).toEqual([]);
 });
 
 test("only the READMEs of the macOS archives explain how to remove the quarantine attribute", () => {
