@@ -1,5 +1,5 @@
 /**
- * Measures `eddy fuzz` on the buggy nodes in nodes/: how many bugs it finds, and how small the
+ * Measures `eddy fuzz` on the buggy nodes in nodes/ and raft/: how many bugs it finds, and how small the
  * shrunk runs are. For each bug, the fuzzer prints a command to reproduce it, so this script also
  * measures how reliably that command works.
  *
@@ -7,16 +7,16 @@
  * correct nodes are the examples, the built-in node, and each buggy node's "twin", which is the
  * same node with its bug turned off.
  *
- *     bun test/fuzz/benchmark.ts              # the buggy nodes, in real time (about 20 minutes)
+ *     bun test/fuzz/benchmark.ts              # the buggy nodes, in real time
  *     bun test/fuzz/benchmark.ts --correct    # the correct nodes
- *     bun test/fuzz/benchmark.ts --only counter --time 20 --virtual
+ *     bun test/fuzz/benchmark.ts --only raft --seeds 1,2,3 --virtual
  *
  *     --only REGEX    selects nodes by name
  *     --time SECONDS  sets how long to fuzz each node
  *     --parallel N    fuzzes N nodes at once, to test the fuzzer on a busy machine
  *     --repeats N     runs each printed command N times
  *     --virtual       lets eddy use virtual time instead of forcing real time
- *     --seed N        sets the fuzzer's seed
+ *     --seeds LIST    fuzzes each node once per seed, and prints its median search time
  *     --verbose       prints the explanation of each finding
  *
  * Exits with 1 if the fuzzer misses a bug, or reports one in a correct node.
@@ -27,8 +27,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shellQuote } from "../../src/harness/history/text.ts";
+import { median } from "../measure/runs.ts";
 import { runEddy } from "../support/process.ts";
 import { BENCHMARK_NODES } from "./nodes/index.ts";
+import { compileRaft, RAFT_BUGS, raftArgs } from "./raft/index.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -38,7 +40,7 @@ const { values: options } = parseArgs({
     parallel: { type: "string", default: "1" },
     repeats: { type: "string", default: "10" },
     virtual: { type: "boolean", default: false },
-    seed: { type: "string" },
+    seeds: { type: "string" },
     verbose: { type: "boolean", default: false },
   },
 });
@@ -64,6 +66,9 @@ interface FuzzJson {
 }
 
 interface Measurement {
+  readonly name: string;
+  /** The time until the first failure, without shrinking. Infinity if there was no finding. */
+  readonly searchMs: number;
   /** True if the fuzzer reported a bug. */
   readonly isFound: boolean;
   /** True if the failing run was shrunk to at most MAX_OPERATIONS operations. */
@@ -73,6 +78,9 @@ interface Measurement {
 }
 
 const ROOT = join(import.meta.dir, "../..");
+
+/** The Raft node keeps nothing on disk, so it is not killed. */
+const RAFT_OPTIONS = ["-w", "lin-kv", "--nemesis", "partition"];
 
 const EXAMPLES: readonly (readonly [file: string, args: string])[] = [
   ["echo", "--challenge 1"],
@@ -100,9 +108,14 @@ function withoutLoad(args: readonly string[]): readonly string[] {
 }
 
 function buggyNodes(): readonly Subject[] {
-  return BENCHMARK_NODES.map(({ name, file, args }) => {
-    return { name, args: [...withoutLoad(args), ...script(file, "--bug")] };
-  });
+  return [
+    ...BENCHMARK_NODES.map(({ name, file, args }) => {
+      return { name, args: [...withoutLoad(args), ...script(file, "--bug")] };
+    }),
+    ...RAFT_BUGS.map((bug) => {
+      return { name: `raft-${bug}`, args: [...RAFT_OPTIONS, ...raftArgs(raft, bug)] };
+    }),
+  ];
 }
 
 function correctNodes(): readonly Subject[] {
@@ -111,6 +124,7 @@ function correctNodes(): readonly Subject[] {
     ...BENCHMARK_NODES.map(({ name, file, args }) => {
       return { name: `twin ${name}`, args: [...withoutLoad(args), ...script(file)] };
     }),
+    { name: "twin raft", args: [...RAFT_OPTIONS, ...raftArgs(raft)] },
     ...EXAMPLES.map(([name, args]) => {
       const node = script(join(examples, `${name}.ts`));
       return { name: `example ${name}`, args: [...args.split(" "), ...node] };
@@ -125,11 +139,27 @@ function correctNodes(): readonly Subject[] {
   ];
 }
 
-async function measure({ name, args }: Subject, store: string): Promise<Measurement> {
+/** Returns the nodes that the options select. Compiles the Raft node if it is among them. */
+function prepareSubjects(): readonly Subject[] {
+  const pattern = new RegExp(options.only, "u");
+  const all = options.correct ? correctNodes() : buggyNodes();
+  const selected = all.filter(({ name }) => pattern.test(name));
+  if (selected.length === 0) throw new Error(`No node's name matches ${options.only}`);
+  const others = selected.filter(({ args }) => !args.includes(raft));
+  if (others.length === selected.length) return selected;
+  if (Bun.which("go") === null) {
+    console.warn("Skipped the Raft node: go is not installed.");
+    return others;
+  }
+  compileRaft(raft);
+  return selected;
+}
+
+async function measure({ name, args }: Subject, seed: string | undefined): Promise<Measurement> {
   const startMs = performance.now();
   const clock = options.virtual ? [] : ["--real-time"];
-  const seed = options.seed === undefined ? [] : ["--seed", options.seed];
-  const fuzzArgs = [...args, ...clock, ...seed, "--time", options.time, "--store", store];
+  const seedArgs = seed === undefined ? [] : ["--seed", seed];
+  const fuzzArgs = [...clock, ...seedArgs, "--time", options.time, "--store", store, ...args];
   const { stdout, stderr, exitCode } = await runEddy("", ["fuzz", "--json", ...fuzzArgs]);
   if (stdout === "") throw new Error(`eddy fuzz failed on ${name}:\n${stderr}`);
   const { fuzz, finding }: FuzzJson = JSON.parse(stdout);
@@ -142,13 +172,25 @@ async function measure({ name, args }: Subject, store: string): Promise<Measurem
       ? "no finding"
       : `${finding.title} (${finding.status}), ${finding["operation-count"]} operations, ` +
         `reproduced ${failedCount}/${repeats}`;
-  console.log(`${name.padEnd(34)} exit ${exitCode}  ${effort}: ${result}`);
+  const label = seed === undefined ? name : `${name}, seed ${seed}`;
+  console.log(`${label.padEnd(42)} exit ${exitCode}  ${effort}: ${result}`);
   if (options.verbose || (options.correct && exitCode !== 0)) console.log(stderr);
   return {
+    name,
+    searchMs: finding === null ? Infinity : fuzz["search-ms"],
     isFound: finding !== null,
     isSmall: finding !== null && finding["operation-count"] <= MAX_OPERATIONS,
     isReliable: finding !== null && failedCount >= 0.9 * repeats,
   };
+}
+
+/** A search that found nothing counts as slower than any other. */
+function printMedian(name: string): void {
+  const timesMs = measurements.filter((each) => each.name === name).map((each) => each.searchMs);
+  const medianMs = median(timesMs);
+  const time = medianMs === Infinity ? `over ${options.time} s` : seconds(medianMs);
+  const found = `found with ${timesMs.filter(Number.isFinite).length} of ${timesMs.length} seeds`;
+  console.log(`${name.padEnd(42)} median search ${time}, ${found}`);
 }
 
 function seconds(ms: number): string {
@@ -173,24 +215,29 @@ async function countFailures(commandLine: string, count: number): Promise<number
 }
 
 using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-benchmark-"));
-const pattern = new RegExp(options.only, "u");
-const subjects = (options.correct ? correctNodes() : buggyNodes()).filter(({ name }) =>
-  pattern.test(name),
-);
-const queue = subjects.values();
+const store = join(directory.path, "store");
+const raft = join(directory.path, "raft");
+const subjects = prepareSubjects();
+const seeds = options.seeds?.split(",") ?? [undefined];
+const queue = subjects.flatMap((subject) => seeds.map((seed) => ({ subject, seed }))).values();
 const measurements: Measurement[] = [];
 await Promise.all(
   Array.from({ length: Number(options.parallel) }, async () => {
-    for (const subject of queue) measurements.push(await measure(subject, directory.path));
+    for (const { subject, seed } of queue) measurements.push(await measure(subject, seed));
   }),
 );
 
-const count = (field: keyof Measurement): number =>
+if (seeds.length > 1 && !options.correct) {
+  console.log();
+  for (const { name } of subjects) printMedian(name);
+}
+
+const count = (field: "isFound" | "isSmall" | "isReliable"): number =>
   measurements.filter((measurement) => measurement[field]).length;
 console.log(
   options.correct
-    ? `\n${count("isFound")} false alarms on ${subjects.length} correct nodes`
-    : `\n${count("isFound")} of ${subjects.length} found, ${count("isSmall")} shrunk to at most ` +
+    ? `\n${count("isFound")} false alarms in ${measurements.length} searches`
+    : `\n${count("isFound")} of ${measurements.length} found, ${count("isSmall")} shrunk to at most ` +
         `${MAX_OPERATIONS} operations, ${count("isReliable")} reproduced at least 9 times in 10`,
 );
-process.exitCode = count("isFound") === (options.correct ? 0 : subjects.length) ? 0 : 1;
+process.exitCode = count("isFound") === (options.correct ? 0 : measurements.length) ? 0 : 1;
