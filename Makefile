@@ -50,26 +50,26 @@ fmt: node_modules/.installed ## format all files
 	$(BUN) fmt
 
 bench: dist/eddy ## benchmark the node against baselines (ARGS=--full for every table), then the checkers
-	$(BUN) test/speed/run.ts $(ARGS)
-	$(BUN) test/speed/checkers.ts
+	$(BUN) test/bench/node/run.ts $(ARGS)
+	$(BUN) test/bench/harness/checkers.ts
 
 figures: dist/eddy ## remeasure the other figures in src/docs/benchmarks.md (takes an hour or more)
-	$(BUN) test/measure/maelstrom.ts
-	$(BUN) test/measure/tree.ts
-	$(BUN) test/measure/tree.ts --real --rows "^tree|^direct"
-	$(BUN) test/measure/idle.ts
-	$(BUN) test/measure/durable.ts
-	$(BUN) test/measure/overload.ts
-	$(BUN) test/speed/stdin.ts
+	$(BUN) test/bench/harness/maelstrom.ts
+	$(BUN) test/bench/broadcast/tree.ts
+	$(BUN) test/bench/broadcast/tree.ts --real --rows "^tree|^direct"
+	$(BUN) test/bench/broadcast/idle.ts
+	$(BUN) test/bench/node/durable.ts
+	$(BUN) test/bench/node/overload.ts
+	$(BUN) test/bench/node/stdin.ts
 	dist/eddy compare
-	$(BUN) test/speed/virtual.ts
-	$(BUN) test/fuzz/benchmark.ts
+	$(BUN) test/bench/harness/virtual.ts
+	$(BUN) test/bench/fuzz/benchmark.ts
 
 pictures: node_modules/.installed ## regenerate the strategy diagrams in .github/strategies
-	$(BUN) test/measure/pictures.ts
+	$(BUN) test/bench/images/pictures.ts
 
 screenshot: dist/eddy ## regenerate the README's screenshot (needs Chromium)
-	$(BUN) test/measure/screenshot.ts
+	$(BUN) test/bench/images/screenshot.ts
 
 soak: node_modules/.installed ## run the slow and randomised tests on all cores (HOURS=8 for a longer run)
 	$(BUN) test/soak.ts

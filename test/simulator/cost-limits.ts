@@ -5,7 +5,7 @@ import { makeNode, type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { quantile } from "../../src/harness/checkers/sets/set-full.ts";
 import { simulate } from "../../src/harness/simulate.ts";
-import { ROWS } from "../measure/rows.ts";
+import { ROWS } from "../bench/broadcast/rows.ts";
 import { inspectableNodes } from "../support/nodes.ts";
 import { watchSpread } from "../support/spread.ts";
 
@@ -57,7 +57,7 @@ export interface SpreadLimits {
 }
 
 /**
- * Looks up a benchmark by name in measure/rows.ts, runs it, and checks its results against
+ * Looks up a benchmark by name in bench/broadcast/rows.ts, runs it, and checks its results against
  * `limits`.
  */
 export async function expectSpreadWithin(name: string, limits: SpreadLimits): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * Upper bounds on the message counts and latencies of the `tree` and `direct` strategies, with and
- * without faults. The cases that are slow to run are in costs.slow.ts. `bun test/measure/tree.ts`
+ * without faults. The cases that are slow to run are in costs.slow.ts. `bun test/bench/broadcast/tree.ts`
  * prints the full measurements.
  */
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { makeRunView } from "../../src/view/run/run.ts";
 import { latencySvg } from "../../src/view/pictures/latency.ts";
 import { messagesSvg } from "../../src/view/pictures/messages.ts";
-import { PICTURED_STRATEGIES, renderPicture } from "../measure/pictures.ts";
+import { PICTURED_STRATEGIES, renderPicture } from "../bench/images/pictures.ts";
 import { runEddy } from "../support/process.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 import { sharedDirectory } from "../support/directory.ts";

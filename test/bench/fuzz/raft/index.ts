@@ -1,0 +1,29 @@
+/** A Raft node in Go, with a switch for each of five well-known bugs. */
+
+import { join } from "node:path";
+import { runBuild } from "../../../support/compile.ts";
+
+export const RAFT_BUGS = [
+  // The leader serves reads without confirming that it still leads.
+  "local-read",
+  // A node votes without comparing logs.
+  "unchecked-vote",
+  // Any successful reply advances matchIndex to the end of the leader's log.
+  "optimistic-match",
+  // A follower drops every entry after prevLogIndex, so a delayed request truncates newer entries.
+  "eager-truncate",
+  // An entry from an earlier term is committed by counting replicas (figure 8 of the paper).
+  "old-term-commit",
+] as const;
+
+export type RaftBug = (typeof RAFT_BUGS)[number];
+
+export function compileRaft(output: string): void {
+  const sources = ["main.go", "raft.go"].map((name) => join(import.meta.dir, name));
+  runBuild("go", "build", "-o", output, ...sources);
+}
+
+/** The arguments that select the compiled node. They must come last on eddy's command line. */
+export function raftArgs(executable: string, bug?: RaftBug): readonly string[] {
+  return ["--bin", executable, ...(bug === undefined ? [] : ["--", "--bug", bug])];
+}
