@@ -8,6 +8,7 @@ import { type Backend } from "./clusters/backend.ts";
 import { builtInBackend } from "./clusters/in-process/backend.ts";
 import { libraryBackend } from "./clusters/in-process/library/backend.ts";
 import { isLibraryProgram, type Library } from "./clusters/in-process/library/program.ts";
+import { isolateInProcess } from "./clusters/isolation.ts";
 import { processBackend } from "./clusters/process/backend.ts";
 import { makeLaunch, type Launch } from "./clusters/process/command.ts";
 import { checkTracing } from "./clusters/traced/support.ts";
@@ -22,6 +23,8 @@ export interface BackendOptions {
   readonly library?: Library;
   /** The CPU core for traced runs. Parallel workers pass different indexes. */
   readonly coreIndex?: number;
+  /** Gives each run its own working directory and TMPDIR. See `canIsolate`. */
+  readonly isIsolated?: boolean;
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
@@ -30,12 +33,12 @@ export interface BackendOptions {
  * Rejects with a SpecError if the node cannot run on that clock.
  */
 export async function openBackend(spec: RunSpec, options: BackendOptions = {}): Promise<Backend> {
-  const { library = {}, coreIndex, onWarning = () => {} } = options;
+  const { library = {}, coreIndex, isIsolated = false, onWarning = () => {} } = options;
   const node = resolveNode(spec);
   if (spec.clock === "real") {
     const problem = checkPlatform(process.platform);
     if (problem !== undefined) throw new SpecError(problem);
-    return processBackend(launch(spec, onWarning));
+    return processBackend(launch(spec, isIsolated, onWarning));
   }
   if (node.kind === "built-in") {
     if (node.data === undefined) return withLogFiles(builtInBackend(node, spec.isDurable));
@@ -45,7 +48,8 @@ export async function openBackend(spec: RunSpec, options: BackendOptions = {}): 
     );
   }
   if (node.kind === "bin" && !needsTracing(spec)) {
-    return withLogFiles(await libraryBackend(resolve(node.path), node.args, library, onWarning));
+    const backend = await libraryBackend(resolve(node.path), node.args, library, onWarning);
+    return withLogFiles(isIsolated ? isolateInProcess(backend) : backend);
   }
   const reason = await checkTracing();
   if (reason !== undefined) {
@@ -56,7 +60,7 @@ export async function openBackend(spec: RunSpec, options: BackendOptions = {}): 
     );
   }
   const { tracedBackend } = await import("./clusters/traced/backend.ts");
-  return tracedBackend(launch(spec, onWarning), coreIndex);
+  return tracedBackend(launch(spec, isIsolated, onWarning), coreIndex);
 }
 
 /** True if the node cannot run inside this process, so virtual time has to trace it. */
@@ -73,7 +77,7 @@ function resolveNode({ node, workload }: RunSpec): NodeSpec {
 }
 
 /** Throws a SpecError if the node's file cannot be executed. */
-function launch(spec: RunSpec, onWarning: (text: string) => void): Launch {
+function launch(spec: RunSpec, isIsolated: boolean, onWarning: (text: string) => void): Launch {
   const node = resolveNode(spec);
   if (node.kind === "bin") {
     const path = resolve(node.path);
@@ -92,7 +96,7 @@ function launch(spec: RunSpec, onWarning: (text: string) => void): Launch {
     const warning = checkSymlink(path);
     if (warning !== undefined) onWarning(warning);
   }
-  return makeLaunch(node, spec.isDurable);
+  return makeLaunch(node, spec.isDurable, isIsolated);
 }
 
 /** Makes an in-process backend write the log files that processes write for themselves. */

@@ -20,8 +20,8 @@ export interface BackendContext {
   /** Aborts the run. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Where the nodes' files are kept: logs in node-logs/NAME.log, and the data of durable nodes in
-   * node-data/. Without a directory, no file outlasts the run.
+   * Where the nodes' files are kept: logs in node-logs/NAME.log, and the data of durable or isolated
+   * nodes in node-data/. Without a directory, no file outlasts the run.
    */
   readonly directory?: string | undefined;
 }

@@ -6,6 +6,7 @@
 
 import { needsTracing, openBackend } from "../backends.ts";
 import { type Backend } from "../clusters/backend.ts";
+import { canIsolate, mayShareFiles } from "../clusters/isolation.ts";
 import { VirtualTimeFailure } from "../errors.ts";
 import { execute, type RunResult } from "../execute.ts";
 import { combineObservers, type RunObserver } from "../run/observer.ts";
@@ -20,6 +21,8 @@ import { WorkerBackend } from "./worker-backend.ts";
 /** A pool's run: it is recorded in memory instead of being stored. */
 export interface Trial extends RunResult {
   readonly recording: Recording;
+  /** True if another run was in progress at the same time, and may have used the same files. */
+  readonly mayHaveSharedFiles?: boolean;
 }
 
 export interface PoolOptions {
@@ -42,8 +45,9 @@ export interface TrialOptions {
   /** Run in real time even if the pool uses virtual time. Ignored if `hasRealTime` is false. */
   readonly isRealTime?: boolean;
   /**
-   * Make this an exclusive run, which only other exclusive runs can overlap. The pool first stops
-   * all non-exclusive runs, and restarts them from the beginning when the last exclusive run ends.
+   * Make this an exclusive run, which only other exclusive runs can overlap, and not even those if
+   * runs may share files. The pool first stops all non-exclusive runs, and restarts them from the
+   * beginning when the last exclusive run ends.
    */
   readonly isExclusive?: boolean;
   /** Called when the run starts, and again each time it is restarted. */
@@ -77,9 +81,12 @@ export interface Pool extends AsyncDisposable {
  * program cannot run on either clock.
  */
 export async function openPool(spec: RunSpec, options: PoolOptions = {}): Promise<Pool> {
-  const pool = new TrialPool(options, await openRealTimeBackend(spec, options));
+  // Decide once, because the answer depends on files that may come and go.
+  const isIsolated = canIsolate(spec.node);
+  const realTime = await openRealTimeBackend(spec, options, isIsolated);
+  const pool = new TrialPool(options, realTime, mayShareFiles(spec.node));
   try {
-    if (!options.isRealTime) await pool.startVirtualTime(withClock(spec, "virtual"));
+    if (!options.isRealTime) await pool.startVirtualTime(withClock(spec, "virtual"), isIsolated);
     return pool;
   } catch (error) {
     await pool[Symbol.asyncDispose]();
@@ -91,10 +98,11 @@ export async function openPool(spec: RunSpec, options: PoolOptions = {}): Promis
 async function openRealTimeBackend(
   spec: RunSpec,
   { isRealTime, isVirtualOnly, onWarning }: PoolOptions,
+  isIsolated: boolean,
 ): Promise<Backend | undefined> {
   if (isVirtualOnly) return undefined;
   try {
-    return await openBackend(withClock(spec, "real"), { onWarning });
+    return await openBackend(withClock(spec, "real"), { isIsolated, onWarning });
   } catch (error) {
     if (error instanceof SpecError && !isRealTime && !needsTracing(spec)) return undefined;
     throw error;
@@ -119,6 +127,7 @@ interface Attempt {
   readonly clock: ClockKind;
   /** Stops the run. The job returns to the queue, unless `job.signal` has been aborted too. */
   readonly preemption: AbortController;
+  hasOverlapped: boolean;
 }
 
 /**
@@ -130,6 +139,7 @@ const OVERRUN_MARGIN_MS = 10_000;
 class TrialPool implements Pool {
   readonly #options: PoolOptions;
   readonly #real: ThrottledBackend | undefined;
+  readonly #mayShareFiles: boolean;
   readonly #speed = new SpeedMeter();
   /** Each running attempt, with a promise that resolves when it has cleaned up. */
   readonly #running = new Map<Attempt, Promise<void>>();
@@ -139,7 +149,8 @@ class TrialPool implements Pool {
   #jobCount = 0;
   #isClosed = false;
 
-  constructor(options: PoolOptions, realTime: Backend | undefined) {
+  constructor(options: PoolOptions, realTime: Backend | undefined, sharesFiles: boolean) {
+    this.#mayShareFiles = sharesFiles;
     this.#options = options;
     this.#real = realTime && new ThrottledBackend(realTime, options.jobs, () => this.#dispatch());
   }
@@ -156,9 +167,10 @@ class TrialPool implements Pool {
     return this.#real !== undefined;
   }
 
-  async startVirtualTime(spec: RunSpec): Promise<void> {
+  async startVirtualTime(spec: RunSpec, isIsolated: boolean): Promise<void> {
     this.#virtual = new WorkerBackend(spec, {
       ...this.#options,
+      isIsolated,
       onLag: () => this.#fallBack(TOO_SLOW),
     });
     this.#clock = "virtual";
@@ -217,9 +229,10 @@ class TrialPool implements Pool {
       if (others.length > 0) return;
     }
 
+    const maxRuns = hasExclusiveJob && this.#mayShareFiles ? 1 : (this.#options.jobs ?? Infinity);
     const fullClocks = new Set<ClockKind>();
     for (const job of this.#queue) {
-      if (this.#running.size >= (this.#options.jobs ?? Infinity)) return;
+      if (this.#running.size >= maxRuns) return;
       if (hasExclusiveJob && !job.isExclusive) continue;
       const clock = job.isRealTime && this.hasRealTime ? "real" : this.#clock;
       if (!this.#backendFor(clock).hasRoomFor(job.spec)) fullClocks.add(clock);
@@ -229,7 +242,9 @@ class TrialPool implements Pool {
 
   #start(job: Job, clock: ClockKind): void {
     this.#queue = this.#queue.filter((queued) => queued !== job);
-    const attempt: Attempt = { job, clock, preemption: new AbortController() };
+    const hasOverlapped = this.#running.size > 0;
+    const attempt: Attempt = { job, clock, preemption: new AbortController(), hasOverlapped };
+    for (const other of this.#running.keys()) other.hasOverlapped = true;
     const settle = (trial: Trial | undefined): void => {
       if (trial === undefined) this.#queue = [...this.#queue, job].toSorted((a, b) => a.id - b.id);
       else job.result.resolve(trial);
@@ -246,7 +261,8 @@ class TrialPool implements Pool {
   }
 
   /** Resolves with undefined if the run did not finish. */
-  async #attempt({ job, clock, preemption }: Attempt): Promise<Trial | undefined> {
+  async #attempt(attempt: Attempt): Promise<Trial | undefined> {
+    const { job, clock, preemption } = attempt;
     const spec = withClock(job.spec, clock);
     const { signal } = preemption;
     using cleanup = new DisposableStack();
@@ -265,7 +281,9 @@ class TrialPool implements Pool {
     const observer = combineObservers(recorder, stopwatch, job.observer ?? {});
     try {
       const result = await execute(spec, this.#backendFor(clock), { observer, signal });
-      return result.outcome.end === "aborted" ? undefined : { ...result, recording };
+      if (result.outcome.end === "aborted") return undefined;
+      const mayHaveSharedFiles = this.#mayShareFiles && attempt.hasOverlapped;
+      return { ...result, recording, mayHaveSharedFiles };
     } catch (error) {
       if (signal.aborted && error === signal.reason) return undefined;
       if (!(error instanceof VirtualTimeFailure && this.hasRealTime)) throw error;

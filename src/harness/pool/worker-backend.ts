@@ -17,6 +17,7 @@ import { decodeOutcome } from "./outcome-codec.ts";
 import { type PooledBackend } from "./pooled-backend.ts";
 import { LagMonitor } from "./speed.ts";
 import {
+  type PrepareRequest,
   type RunRequest,
   type WorkerProgress,
   type WorkerReply,
@@ -25,6 +26,7 @@ import {
 
 interface WorkerBackendOptions {
   readonly jobs?: number | undefined;
+  readonly isIsolated: boolean;
   readonly limits?: RecordingLimits | undefined;
   /** `onLag` is called if a run's virtual clock falls this far behind the wall clock. */
   readonly maxLagMs?: number | undefined;
@@ -107,7 +109,8 @@ export class WorkerBackend implements PooledBackend {
 
   #workerOn(core: number): WorkerProcess {
     const worker = this.#workers.getOrInsertComputed(core, () => {
-      return new WorkerProcess(this.#spec, core);
+      const { isIsolated } = this.#options;
+      return new WorkerProcess({ type: "prepare", spec: this.#spec, coreIndex: core, isIsolated });
     });
     this.#updateWatchdog();
     return worker;
@@ -146,7 +149,7 @@ class WorkerProcess {
   /** Set once the worker has exited. Every later request gets this error reply. */
   #exitReply: WorkerReply | undefined;
 
-  constructor(spec: RunSpec, coreIndex: number) {
+  constructor(preparation: PrepareRequest) {
     this.#child = Bun.spawn([...selfCommand(), "search-worker"], {
       stdio: ["ignore", "ignore", "ignore"],
       // A separate process group keeps Ctrl+C from reaching the worker directly.
@@ -161,7 +164,7 @@ class WorkerProcess {
         this.#onReply(this.#exitReply);
       },
     });
-    this.ready = this.#request({ type: "prepare", spec, coreIndex });
+    this.ready = this.#request(preparation);
   }
 
   get pid(): number {

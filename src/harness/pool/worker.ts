@@ -19,6 +19,13 @@ import { SpecError, type RunSpec } from "../spec.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { encodeOutcome, type EncodedOutcome } from "./outcome-codec.ts";
 
+export interface PrepareRequest {
+  readonly type: "prepare";
+  readonly spec: RunSpec;
+  readonly coreIndex: number;
+  readonly isIsolated: boolean;
+}
+
 export interface RunRequest {
   readonly type: "run";
   readonly options: TestOptions;
@@ -29,7 +36,7 @@ export interface RunRequest {
 
 export type WorkerRequest =
   /** Loads the node's program. This must be the first request. */
-  | { readonly type: "prepare"; readonly spec: RunSpec; readonly coreIndex: number }
+  | PrepareRequest
   | RunRequest
   /** Ends the current run early. The worker still replies to "run", but never to "abort". */
   | { readonly type: "abort" };
@@ -78,8 +85,8 @@ class TrialWorker {
   async handle(request: WorkerRequest): Promise<WorkerReply | undefined> {
     switch (request.type) {
       case "prepare": {
-        const { spec, coreIndex } = request;
-        this.#backend = await openBackend(spec, { library: this.#library, coreIndex });
+        const { spec, coreIndex, isIsolated } = request;
+        this.#backend = await openBackend(spec, { library: this.#library, coreIndex, isIsolated });
         const { onUncaught } = this.#backend;
         if (onUncaught !== undefined) {
           process.on("uncaughtException", onUncaught);

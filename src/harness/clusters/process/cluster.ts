@@ -211,7 +211,8 @@ function spawnNode(options: ProcessOptions, pipeKind: PipeKind): PipedProcess {
   return spawnPiped(pipeKind, (stdio) => {
     try {
       const cwd = workingDirectory(options);
-      return Bun.spawn(withShell(command), { cwd, stdio, detached: true });
+      const env = { ...process.env, ...options.environment };
+      return Bun.spawn(withShell(command), { cwd, env, stdio, detached: true });
     } catch (error) {
       throw new SpawnError(explainStartError(command[0], error), { cause: error });
     }

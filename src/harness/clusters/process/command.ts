@@ -19,10 +19,14 @@ export function selfCommand(): ProcessOptions["command"] {
   return Bun.isStandaloneExecutable ? [process.execPath] : [process.execPath, Bun.main];
 }
 
-export function makeLaunch(node: NodeSpec, isDurable: boolean): Launch {
+/**
+ * As in Maelstrom, nodes start in the system's temporary directory. With `isIsolated`, each run has
+ * a directory of its own instead, which is also its TMPDIR.
+ */
+export function makeLaunch(node: NodeSpec, isDurable: boolean, isIsolated: boolean): Launch {
   const command = toCommand(node);
   const isBuiltIn = node.kind === "built-in";
-  const needsWorkDir = isDurable && !isBuiltIn;
+  const needsWorkDir = isIsolated || (isDurable && !isBuiltIn);
   const needsDataArgs = isDurable && isBuiltIn && node.data === undefined;
   return {
     // The built-in node's `storm` strategy causes a storm on purpose.
@@ -39,6 +43,7 @@ export function makeLaunch(node: NodeSpec, isDurable: boolean): Launch {
         command: [...command, ...(needsDataArgs ? dataArgs : [])],
         logDir,
         workDir: needsWorkDir ? dataDir : undefined,
+        environment: isIsolated ? { TMPDIR: dataDir } : undefined,
       };
     },
   };

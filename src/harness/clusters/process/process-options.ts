@@ -9,6 +9,8 @@ export interface ProcessOptions {
   readonly maxLogBytes?: number;
   /** The nodes' working directory. Defaults to the system's temporary directory. */
   readonly workDir?: string | undefined;
+  /** Variables that are added to eddy's own environment. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** The directory in which each node's stderr is saved as NODE.log. */
   readonly logDir: string;
   /** Called for each line that a node writes to stderr. */

@@ -100,7 +100,7 @@ export class TracedNode {
     this.#tracer = new Tracer({
       command: withShell(options.command),
       directory: workingDirectory(options),
-      environment: { ...DEFAULT_ENVIRONMENT, ...process.env },
+      environment: { ...DEFAULT_ENVIRONMENT, ...process.env, ...options.environment },
       stdio: [this.#stdin.childFd, this.#stdout.childFd, this.#stderr.childFd],
       input: this.#stdin.fd,
       random,
