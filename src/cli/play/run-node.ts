@@ -19,18 +19,7 @@ export interface RunListener {
  */
 const COSTLY_FALLBACK_MS = 8000;
 
-/** The user is waiting, so abandon a virtual-time run that falls this far behind real time. */
-const MAX_LAG_MS = 4000;
-
 export class PlayedNode {
-  /**
-   * A fallback to real time that the playground's page has not been told about yet. The worker pool
-   * can decide to fall back just as a virtual-time run finishes, if the run was slower than real
-   * time. That run's result is still used, so this field stays set until the next run, which then
-   * skips virtual time.
-   */
-  #pendingFallback: Fallback | undefined;
-
   /** Runs the test. If `signal` aborts, waits for the nodes to stop and resolves with undefined. */
   async run(
     spec: RunSpec,
@@ -39,22 +28,20 @@ export class PlayedNode {
     { observer, onRealTimeStart }: RunListener,
   ): Promise<Trial | undefined> {
     const startMs = performance.now();
+    let fallback: Fallback | undefined;
     // Every run gets a new pool, because a worker loads the node's source only once and would miss
     // the user's later edits.
     await using pool = await openPool(spec, {
-      isRealTime: clock === "real" || this.#pendingFallback !== undefined,
+      isRealTime: clock === "real",
       jobs: 1,
       limits: JOURNAL_LIMITS,
-      maxLagMs: MAX_LAG_MS,
       onFallback: (text) => {
         const isCostly = performance.now() - startMs >= COSTLY_FALLBACK_MS;
-        this.#pendingFallback = { text, isCostly };
+        fallback = { text, isCostly };
       },
     });
     const onStart = (chosen: ClockKind): void => {
-      if (chosen === "virtual") return;
-      onRealTimeStart(this.#pendingFallback);
-      this.#pendingFallback = undefined;
+      if (chosen === "real") onRealTimeStart(fallback);
     };
     return await pool.run(spec, signal, { observer, onStart });
   }

@@ -1,5 +1,6 @@
 import { type RunObserver } from "../run/observer.ts";
 import { type Outcome } from "../run/outcome.ts";
+import { type Clock } from "../run/time.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 /**
@@ -17,6 +18,8 @@ export interface Backend {
 
 export interface BackendContext {
   readonly observer?: RunObserver | undefined;
+  /** Receives the clock of a run in virtual time, before the run starts. */
+  readonly onClock?: ((clock: Clock) => void) | undefined;
   /** Aborts the run. */
   readonly signal?: AbortSignal | undefined;
   /**

@@ -11,12 +11,12 @@ import { VirtualTimeFailure } from "../errors.ts";
 import { execute, type RunResult } from "../execute.ts";
 import { combineObservers, type RunObserver } from "../run/observer.ts";
 import { startRecording, type Recording, type RecordingLimits } from "../run/recording.ts";
-import { MAX_TIMEOUT_MS } from "../run/time.ts";
 import { SpecError, withClock, type ClockKind, type RunSpec } from "../spec.ts";
-import { type PooledBackend } from "./pooled-backend.ts";
-import { SpeedMeter } from "./speed.ts";
+import { MAX_NODES_IN_RUN, type PooledBackend } from "./pooled-backend.ts";
+import { ClockRace } from "./speed.ts";
 import { ThrottledBackend } from "./throttled-backend.ts";
 import { WorkerBackend } from "./worker-backend.ts";
+import { type WorkerProgress } from "./worker.ts";
 
 /** A pool's run: it is recorded in memory instead of being stored. */
 export interface Trial extends RunResult {
@@ -37,8 +37,6 @@ export interface PoolOptions {
   readonly onWarning?: (text: string) => void;
   /** The limits on each trial's recording. */
   readonly limits?: RecordingLimits;
-  /** Fall back to real time if a run's virtual clock lags this far behind the wall clock. */
-  readonly maxLagMs?: number;
 }
 
 export interface TrialOptions {
@@ -62,8 +60,8 @@ export interface Pool extends AsyncDisposable {
   /** Roughly how many runs can execute at once. Any further runs wait in a queue. */
   readonly concurrency: number;
   /**
-   * Whether the pool can use real time. False with `isVirtualOnly`. Also false if the node uses
-   * eddy's library but its file is not executable, because real time starts nodes as processes.
+   * Whether the pool can use real time. False with `isVirtualOnly`. Real time starts nodes as
+   * processes, so it is also false if there are too many, or if the node's file is not executable.
    */
   readonly hasRealTime: boolean;
   /**
@@ -81,6 +79,12 @@ export interface Pool extends AsyncDisposable {
  * program cannot run on either clock.
  */
 export async function openPool(spec: RunSpec, options: PoolOptions = {}): Promise<Pool> {
+  if (isTooLarge(spec) && (options.isRealTime || needsTracing(spec))) {
+    throw new SpecError(
+      `${spec.nodes.length} nodes need a process each, but a search on this machine starts at ` +
+        `most ${MAX_NODES_IN_RUN}. Use a smaller --node-count`,
+    );
+  }
   // Decide once, because the answer depends on files that may come and go.
   const isIsolated = canIsolate(spec.node);
   const realTime = await openRealTimeBackend(spec, options, isIsolated);
@@ -94,13 +98,17 @@ export async function openPool(spec: RunSpec, options: PoolOptions = {}): Promis
   }
 }
 
+function isTooLarge({ nodes }: RunSpec): boolean {
+  return nodes.length > MAX_NODES_IN_RUN;
+}
+
 /** Returns undefined if the node must not or cannot run in real time. */
 async function openRealTimeBackend(
   spec: RunSpec,
   { isRealTime, isVirtualOnly, onWarning }: PoolOptions,
   isIsolated: boolean,
 ): Promise<Backend | undefined> {
-  if (isVirtualOnly) return undefined;
+  if (isVirtualOnly || isTooLarge(spec)) return undefined;
   try {
     return await openBackend(withClock(spec, "real"), { isIsolated, onWarning });
   } catch (error) {
@@ -130,17 +138,11 @@ interface Attempt {
   hasOverlapped: boolean;
 }
 
-/**
- * The pool falls back to real time if a virtual run takes this much longer than the same run would
- * take in real time.
- */
-const OVERRUN_MARGIN_MS = 10_000;
-
 class TrialPool implements Pool {
   readonly #options: PoolOptions;
   readonly #real: ThrottledBackend | undefined;
   readonly #mayShareFiles: boolean;
-  readonly #speed = new SpeedMeter();
+  readonly #race = new ClockRace();
   /** Each running attempt, with a promise that resolves when it has cleaned up. */
   readonly #running = new Map<Attempt, Promise<void>>();
   #virtual: WorkerBackend | undefined;
@@ -171,7 +173,7 @@ class TrialPool implements Pool {
     this.#virtual = new WorkerBackend(spec, {
       ...this.#options,
       isIsolated,
-      onLag: () => this.#fallBack(TOO_SLOW),
+      onProgress: (progress) => this.#compareClocks(progress),
     });
     this.#clock = "virtual";
     try {
@@ -269,16 +271,9 @@ class TrialPool implements Pool {
     const abort = (): void => preemption.abort();
     job.signal.addEventListener("abort", abort);
     cleanup.defer(() => job.signal.removeEventListener("abort", abort));
-    if (clock === "virtual") cleanup.adopt(this.#watchForOverrun(spec), clearTimeout);
 
-    const startMs = performance.now();
-    const stopwatch: RunObserver = {
-      end: ({ durationMs }) => {
-        if (clock === "virtual") this.#recordSpeed(durationMs, performance.now() - startMs);
-      },
-    };
     const { recording, observer: recorder } = startRecording(this.#options.limits);
-    const observer = combineObservers(recorder, stopwatch, job.observer ?? {});
+    const observer = combineObservers(recorder, job.observer ?? {});
     try {
       const result = await execute(spec, this.#backendFor(clock), { observer, signal });
       if (result.outcome.end === "aborted") return undefined;
@@ -292,17 +287,17 @@ class TrialPool implements Pool {
     }
   }
 
-  #watchForOverrun({ timeLimitSeconds, recoverySeconds }: RunSpec): NodeJS.Timeout {
-    const limitMs = (timeLimitSeconds + recoverySeconds) * 1000 + OVERRUN_MARGIN_MS;
-    return setTimeout(() => this.#fallBack(TOO_SLOW), Math.min(limitMs, MAX_TIMEOUT_MS));
-  }
-
-  #recordSpeed(virtualMs: number, wallMs: number): void {
+  #compareClocks(progress: WorkerProgress): void {
+    // Queued runs count, because in real time they could have been running already.
     const jobs = [...this.#queue, ...this.#running.keys().map(({ job }) => job)];
     const demand = jobs.filter(({ isRealTime }) => !isRealTime).length;
-    const runsAtOnce = Math.min(demand, this.#options.jobs ?? Infinity);
-    this.#speed.record(virtualMs, wallMs, runsAtOnce / this.concurrency);
-    if (this.#speed.isSlowerThanRealTime) this.#fallBack(TOO_SLOW);
+    this.#race.record(progress, Math.min(demand, this.#options.jobs ?? Infinity), this.concurrency);
+    // Switch only while a run is under way. Otherwise the notice might be followed by nothing but
+    // results from virtual time.
+    const isUnderWay = !progress.isFinal && jobs.some(({ signal }) => !signal.aborted);
+    if (isUnderWay && this.#race.isRealTimeFaster) {
+      this.#fallBack("virtual time takes too much CPU time with this node");
+    }
   }
 
   /** Switches to real time permanently, and restarts the unfinished virtual runs. */
@@ -312,7 +307,8 @@ class TrialPool implements Pool {
     for (const { clock, preemption } of this.#running.keys()) {
       if (clock === "virtual") preemption.abort();
     }
-    this.#options.onFallback?.(`Running in real time, because ${reason.replace(/\.$/u, "")}.`);
+    const verb = this.#jobCount === 0 ? "Running in" : "Switching to";
+    this.#options.onFallback?.(`${verb} real time, because ${reason.replace(/\.$/u, "")}.`);
   }
 
   #backendFor(clock: ClockKind): PooledBackend {
@@ -321,5 +317,3 @@ class TrialPool implements Pool {
     return backend;
   }
 }
-
-const TOO_SLOW = "virtual time is slower for this node";

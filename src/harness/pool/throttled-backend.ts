@@ -3,21 +3,14 @@
  * of the time. This backend measures the load, and admits further runs until the machine is busy.
  */
 
-import { availableParallelism, cpus, totalmem } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 import { type Backend, type BackendContext } from "../clusters/backend.ts";
 import { combineObservers, type RunObserver } from "../run/observer.ts";
 import { type Outcome } from "../run/outcome.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { type PooledBackend } from "./pooled-backend.ts";
+import { MAX_NODES, type PooledBackend } from "./pooled-backend.ts";
 
 const CORES = availableParallelism();
-
-/**
- * The maximum number of nodes across all runs. The nodes are limited to half of the machine's
- * memory, at an estimated 50 MB each. The cap of 192 leaves enough file descriptors for the nodes'
- * pipes, even on a system with a low descriptor limit.
- */
-const MAX_NODES = Math.min(48 * CORES, 192, totalmem() / 2 / 50e6);
 
 /** High load never leaves room for fewer runs than this, so a search always makes progress. */
 const MIN_RUNS = 2 * CORES;

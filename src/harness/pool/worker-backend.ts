@@ -4,6 +4,7 @@
  */
 
 import { availableParallelism } from "node:os";
+import { needsTracing } from "../backends.ts";
 import { type BackendContext } from "../clusters/backend.ts";
 import { inDirectory } from "../clusters/directory.ts";
 import { selfCommand } from "../clusters/process/command.ts";
@@ -14,8 +15,7 @@ import { type Outcome } from "../run/outcome.ts";
 import { type RunSpec } from "../spec.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { decodeOutcome } from "./outcome-codec.ts";
-import { type PooledBackend } from "./pooled-backend.ts";
-import { LagMonitor } from "./speed.ts";
+import { MAX_NODES, type PooledBackend } from "./pooled-backend.ts";
 import {
   type PrepareRequest,
   type RunRequest,
@@ -28,9 +28,7 @@ interface WorkerBackendOptions {
   readonly jobs?: number | undefined;
   readonly isIsolated: boolean;
   readonly limits?: RecordingLimits | undefined;
-  /** `onLag` is called if a run's virtual clock falls this far behind the wall clock. */
-  readonly maxLagMs?: number | undefined;
-  readonly onLag: () => void;
+  readonly onProgress: (progress: WorkerProgress) => void;
 }
 
 /**
@@ -52,11 +50,15 @@ export class WorkerBackend implements PooledBackend {
   /** The workers, by core index. A worker starts when its core is first needed. */
   readonly #workers = new Map<number, WorkerProcess>();
   readonly #freeCores: number[];
+  readonly #isTraced: boolean;
+  /** The number of node processes in all runs. */
+  #processCount = 0;
 
   /** The workers run the node of `spec`. */
   constructor(spec: RunSpec, options: WorkerBackendOptions) {
     this.#spec = spec;
     this.#options = options;
+    this.#isTraced = needsTracing(spec);
     this.concurrency = Math.min(options.jobs ?? Infinity, availableParallelism());
     this.#freeCores = Array.from({ length: this.concurrency }, (_, core) => core).toReversed();
   }
@@ -69,8 +71,9 @@ export class WorkerBackend implements PooledBackend {
     unwrap(await this.#workerOn(0).ready);
   }
 
-  hasRoomFor(): boolean {
-    return this.#freeCores.length > 0;
+  hasRoomFor(options: TestOptions): boolean {
+    const total = this.#processCount + this.#processCountOf(options);
+    return this.#freeCores.length > 0 && (this.#processCount === 0 || total <= MAX_NODES);
   }
 
   /**
@@ -79,16 +82,16 @@ export class WorkerBackend implements PooledBackend {
    */
   async run(options: TestOptions, context: BackendContext): Promise<Outcome> {
     const { observer = {}, signal } = context;
-    const { limits, maxLagMs, onLag } = this.#options;
+    const { limits, onProgress } = this.#options;
     const core = this.#freeCores.pop();
     if (core === undefined) throw new Error("No worker is free");
-    using lag = new LagMonitor(maxLagMs, onLag);
-    const reportsProgress = maxLagMs !== undefined;
+    const processCount = this.#processCountOf(options);
+    this.#processCount += processCount;
     // The directory belongs to this process, because a worker that is killed cannot clean up.
     return await inDirectory(context.directory, async (directory) => {
       const worker = this.#workerOn(core);
-      const request = { type: "run", options, directory, limits, reportsProgress } as const;
-      const reply = await worker.run(request, signal, (reachedMs) => lag.report(reachedMs));
+      const request = { type: "run", options, directory, limits } as const;
+      const reply = await worker.run(request, signal, onProgress);
       // Even a worker that has replied may be dead. A worker that is slow to end an aborted run is
       // killed, and its reply may already be on the way by then.
       const isReusable =
@@ -99,12 +102,19 @@ export class WorkerBackend implements PooledBackend {
       if (recorded.type !== "recorded") throw new Error("The worker did not run the trial");
       replay(recorded.recording, observer);
       return decodeOutcome(recorded.outcome, options);
-    }).finally(() => this.#freeCores.push(core));
+    }).finally(() => {
+      this.#freeCores.push(core);
+      this.#processCount -= processCount;
+    });
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#workers.keys()].map((core) => this.#retire(core)));
     this.#watchdog.close();
+  }
+
+  #processCountOf({ nodes }: TestOptions): number {
+    return this.#isTraced ? nodes.length : 0;
   }
 
   #workerOn(core: number): WorkerProcess {
@@ -145,7 +155,7 @@ class WorkerProcess {
   wasKilled = false;
   readonly #child: Bun.Subprocess;
   #onReply: (reply: WorkerReply) => void = () => {};
-  #onProgress: ((reachedMs: number) => void) | undefined;
+  #onProgress: ((progress: WorkerProgress) => void) | undefined;
   /** Set once the worker has exited. Every later request gets this error reply. */
   #exitReply: WorkerReply | undefined;
 
@@ -155,7 +165,7 @@ class WorkerProcess {
       // A separate process group keeps Ctrl+C from reaching the worker directly.
       detached: true,
       ipc: (message: WorkerReply | WorkerProgress) => {
-        if (message.type === "progress") this.#onProgress?.(message.reachedMs);
+        if (message.type === "progress") this.#onProgress?.(message);
         else this.#onReply(message);
       },
       onExit: (_, exitCode, signal) => {
@@ -174,7 +184,7 @@ class WorkerProcess {
   async run(
     request: RunRequest,
     signal: AbortSignal | undefined,
-    onProgress: (reachedMs: number) => void,
+    onProgress: (progress: WorkerProgress) => void,
   ): Promise<WorkerReply> {
     this.#onProgress = onProgress;
     let killTimer: NodeJS.Timeout | undefined;

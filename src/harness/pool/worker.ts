@@ -13,11 +13,12 @@ import { type Backend } from "../clusters/backend.ts";
 import { type Library } from "../clusters/in-process/library/program.ts";
 import { describeFailure } from "../errors.ts";
 import { TracerLimit } from "../clusters/traced/limit.ts";
-import { combineObservers, type RunObserver } from "../run/observer.ts";
 import { startRecording, type Recording, type RecordingLimits } from "../run/recording.ts";
 import { SpecError, type RunSpec } from "../spec.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { encodeOutcome, type EncodedOutcome } from "./outcome-codec.ts";
+import { ProgressMeter } from "./progress.ts";
+import { type Progress } from "./speed.ts";
 
 export interface PrepareRequest {
   readonly type: "prepare";
@@ -31,7 +32,6 @@ export interface RunRequest {
   readonly options: TestOptions;
   readonly directory: string;
   readonly limits: RecordingLimits | undefined;
-  readonly reportsProgress: boolean;
 }
 
 export type WorkerRequest =
@@ -56,13 +56,11 @@ export type WorkerReply =
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
   | { readonly type: "failed"; readonly message: string };
 
-/** Sent periodically during a run, to report the time on the virtual clock. */
-export interface WorkerProgress {
+/** Sent periodically during a run, and when it ends. */
+export interface WorkerProgress extends Progress {
   readonly type: "progress";
-  readonly reachedMs: number;
+  readonly isFinal: boolean;
 }
-
-const PROGRESS_INTERVAL_MS = 500;
 
 /** Serves the parent's requests until the parent disconnects. */
 export async function runWorker(library: Library): Promise<void> {
@@ -102,33 +100,22 @@ class TrialWorker {
     }
   }
 
-  async #run({ options, directory, limits, reportsProgress }: RunRequest): Promise<WorkerReply> {
+  async #run({ options, directory, limits }: RunRequest): Promise<WorkerReply> {
     if (this.#backend === undefined) throw new Error("The worker has not been prepared");
     this.#current = new AbortController();
     const { recording, observer } = startRecording(limits);
+    using meter = new ProgressMeter((progress, isFinal) => {
+      reply({ type: "progress", ...progress, isFinal });
+    });
     const outcome = await this.#backend.run(options, {
       directory,
       signal: this.#current.signal,
-      observer: reportsProgress ? combineObservers(observer, progressReporter()) : observer,
+      observer: { ...observer, phase: (phase) => meter.enter(phase) },
+      onClock: (clock) => meter.watch(clock),
     });
     const rssBytes = process.memoryUsage.rss();
     return { type: "recorded", outcome: encodeOutcome(outcome), recording, rssBytes };
   }
-}
-
-/** Reports the time on the virtual clock periodically, once the load has started. */
-function progressReporter(): RunObserver {
-  let nextReportMs = Infinity;
-  return {
-    phase(phase) {
-      if (phase === "load") nextReportMs = 0;
-    },
-    network(_event, _packet, timeMs) {
-      if (timeMs < nextReportMs) return;
-      nextReportMs = timeMs + PROGRESS_INTERVAL_MS;
-      reply({ type: "progress", reachedMs: timeMs });
-    },
-  };
 }
 
 function reply(message: WorkerReply | WorkerProgress | undefined): void {

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { openPool } from "../../../src/harness/pool/pool.ts";
 import { executable } from "../../support/executable.ts";
+import { runCommand } from "../../support/process.ts";
 import { NEVER_ABORTED } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 
@@ -37,4 +38,14 @@ test("a queued run never starts if it is aborted while it waits", async () => {
   expect(await Promise.all(runs)).toEqual([undefined, undefined]);
   await pool[Symbol.asyncDispose]();
   expect(startCount).toBe(1);
+});
+
+test("a cluster that is too large for one process per node stays in virtual time", async () => {
+  const spec = parseSpec(["--node-count", "1000"]);
+  await expect(openPool(spec, { isRealTime: true })).rejects.toThrow("smaller --node-count");
+  const traced = parseSpec(["--node-count", "1000", "--command", "cat"]);
+  await expect(openPool(traced)).rejects.toThrow("smaller --node-count");
+  const args = ["--node-count", "1000", "--time-limit", "0", "--test-count", "1", "--json"];
+  const { output } = await runCommand("fuzz", "-w", "echo", ...args);
+  expect(JSON.parse(output).fuzz).toMatchObject({ "run-count": 1, "real-time-run-count": 0 });
 });

@@ -1,23 +1,43 @@
 import { expect, test } from "bun:test";
-import { SpeedMeter } from "../../../src/harness/pool/speed.ts";
+import { ProgressMeter } from "../../../src/harness/pool/progress.ts";
+import { ClockRace, type Progress } from "../../../src/harness/pool/speed.ts";
+import { VirtualClock } from "../../../src/harness/run/time.ts";
 
-/**
- * Records `runCount` virtual runs, each `speedup` times as fast as the wall clock. Returns true if
- * the meter then judges that real time would be faster.
- */
-function isSlower(speedup: number, runsPerCore: number, runCount = 20): boolean {
-  const meter = new SpeedMeter();
-  for (let run = 0; run < runCount; run++) meter.record(1000 * speedup, 1000, runsPerCore);
-  return meter.isSlowerThanRealTime;
+/** Each stretch is a number of CPU seconds, and the virtual seconds that pass in each of them. */
+function prefersRealTime(runCount: number, ...stretches: readonly [number, number][]): boolean {
+  const race = new ClockRace();
+  for (const [seconds, speed] of stretches) {
+    race.record({ cpuMs: 1000 * seconds, virtualMs: 1000 * seconds * speed }, runCount, 2);
+  }
+  return race.isRealTimeFaster;
 }
 
-test("virtual time with a modest speedup beats real time for one run, but not for many concurrent runs", () => {
-  expect(isSlower(2, 0.5)).toBe(false);
-  expect(isSlower(2, 10)).toBe(true);
-  expect(isSlower(20, 10)).toBe(false);
-  expect(isSlower(0.5, 0.5)).toBe(true);
+test("a modest speedup beats real time for one run, but not for many concurrent runs", () => {
+  expect(prefersRealTime(1, [20, 2])).toBe(false);
+  expect(prefersRealTime(20, [20, 2])).toBe(true);
+  expect(prefersRealTime(20, [20, 20])).toBe(false);
+  expect(prefersRealTime(1, [20, 0.5])).toBe(true);
 });
 
-test("virtual time is not judged to be slower after only a few slow runs", () => {
-  expect(isSlower(0.5, 10, 2)).toBe(false);
+test("a short slow stretch is tolerated", () => {
+  expect(prefersRealTime(20, [2, 0.5])).toBe(false);
+});
+
+test("fast runs at the start do not excuse a stalled run for ever", () => {
+  expect(prefersRealTime(20, [100, 1000], [10, 0])).toBe(false);
+  expect(prefersRealTime(20, [100, 1000], [60, 0])).toBe(true);
+});
+
+test("progress is counted from the start of the load to the end of the run", () => {
+  const reports: [Progress["virtualMs"], boolean][] = [];
+  using meter = new ProgressMeter(({ virtualMs }, isFinal) => reports.push([virtualMs, isFinal]));
+  const clock = new VirtualClock();
+  meter.watch(clock);
+  clock.at(300, () => meter.enter("load"));
+  clock.at(1000, () => meter.enter("end"));
+  while (clock.step());
+  expect(reports).toEqual([
+    [0, false],
+    [700, true],
+  ]);
 });

@@ -27,9 +27,10 @@ export function inProcessBackend(
   { stormMessages, lineMs, engine, ...nodeOptions }: InProcessBackendOptions = {},
 ): Backend {
   return {
-    run(options, { observer, signal }) {
+    run(options, { observer, signal, onClock }) {
       const { seed, hasJitter } = options;
       const clock = new VirtualClock(engine);
+      onClock?.(clock);
       const delays = hasJitter ? makeJitter(seed, lineMs) : NO_DELAYS;
       const log: InProcessOptions["log"] = (name, level, text, timeMs) => {
         nodeOptions.log?.(name, level, text, timeMs);

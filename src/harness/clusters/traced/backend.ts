@@ -22,11 +22,12 @@ import { type Launch } from "../process/command.ts";
  */
 export function tracedBackend({ prepare, stormMessages }: Launch, coreIndex?: number): Backend {
   return {
-    run: (options, { observer, signal, directory }) =>
+    run: (options, { observer, signal, directory, onClock }) =>
       inDirectory(directory, async (path) => {
         using cleanup = new DisposableStack();
         const turns = cleanup.adopt(new TurnEngine(coreIndex), (engine) => engine.close());
         const clock = new VirtualClock(turns);
+        onClock?.(clock);
         const { seed } = options;
         const delays = options.hasJitter ? makeJitter(seed) : NO_DELAYS;
         const processOptions = {

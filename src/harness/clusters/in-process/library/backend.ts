@@ -25,10 +25,10 @@ export async function libraryBackend(
   const rejections = new Map<string, string>();
   let unattributedCount = 0;
   return {
-    async run(options, { observer = {}, signal }) {
+    async run(options, { observer = {}, signal, onClock }) {
       rejections.clear();
       const outcome = await backend
-        .run(options, { observer: withRealGlobals(observer), signal })
+        .run(options, { observer: withRealGlobals(observer), signal, onClock })
         // Yield one event loop turn so that Bun reports any remaining unhandled rejections.
         .finally(() => new Promise((resolve) => setImmediate(resolve)));
       return withRejections(outcome, rejections, observer);

@@ -85,6 +85,19 @@ export function listThreads(pid: number): readonly number[] {
   return unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
 
+/** The CPU time that the threads of a process's living descendants have used. */
+export function readDescendantsCpuMs(pid: number): number {
+  const children = listThreads(pid).flatMap((tid) => {
+    return readThreadFile(tid, "children").split(" ").filter(Boolean).map(Number);
+  });
+  return children
+    .flatMap((child) => [
+      ...listThreads(child).map((tid) => readThreadState(tid).cpuMs),
+      readDescendantsCpuMs(child),
+    ])
+    .reduce((sum, cpuMs) => sum + cpuMs, 0);
+}
+
 /** Returns an empty string if the thread is gone. */
 function readThreadFile(tid: number, name: string): string {
   return unlessGone(() => readFileSync(`/proc/${tid}/task/${tid}/${name}`, "latin1")) ?? "";
