@@ -36,6 +36,9 @@ export interface Failure {
   readonly invokedMs: readonly number[];
 }
 
+/** The type of a failure in which data went unseen because final reads did not succeed. */
+export const FAILED_FINAL_READ = "failed-final-read";
+
 export type FailureContext = Pick<WorkloadInput, "calls" | "isDurable">;
 
 /** Builds a failure from the verdict's reason of this anomaly type, or else from its first reason. */

@@ -28,6 +28,7 @@ import {
   type ScriptableGenerator,
 } from "../run/runnable-workload.ts";
 import {
+  FAILED_FINAL_READ,
   hasTimedOut,
   provenAnomalies,
   safetyFailure,
@@ -100,7 +101,7 @@ export const KAFKA: Workload = {
   requests: REQUESTS,
   check: checkKafka,
   failures: kafkaFailures,
-  isDueToSlowness: ({ type }, calls) => type === "unseen" && wasStillPolling(calls),
+  isDueToSlowness,
 };
 
 /** A worker's progress through the final phase. */
@@ -368,7 +369,11 @@ function kafkaFailures(verdict: WorkloadVerdict, { calls }: FailureContext): Fai
         type,
         ANOMALY_TITLES[type] ?? type.replaceAll("-", " "),
       );
-      return type === "unseen" ? { ...failure, kind: "missing" } : failure;
+      if (type !== "unseen") return failure;
+      // After a poll that did not succeed, a client may skip messages or lose its assigned keys.
+      return finalPolls(calls).every((call) => call.type === "ok")
+        ? { ...failure, kind: "missing" }
+        : { ...failure, kind: "missing", type: FAILED_FINAL_READ, title: "failed final poll" };
     });
 }
 
@@ -390,18 +395,24 @@ function hasUnseenSend(verdict: WorkloadVerdict, calls: readonly Call[]): boolea
 /** A poll that completed within this time of the last one is near the end of the final phase. */
 const RECENT_POLL_MS = 5000;
 
+function finalPolls(calls: readonly Call[]): readonly Call[] {
+  return calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
+}
+
 /**
- * True if any final poll timed out, or if the polls were still returning messages near the end of
- * the final phase. That phase has a time limit, so it can end before a slow node has returned every
- * message.
+ * Failed final polls count against a node only if it rejected every one. Unseen messages do not
+ * count if the polls were still returning messages near the end of the final phase, because that
+ * phase has a time limit.
  */
-function wasStillPolling(calls: readonly Call[]): boolean {
-  const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
-  const last = polls.at(-1);
-  if (last === undefined) return false;
-  const recentNs = last.completion.timeNs - RECENT_POLL_MS * 1e6;
-  return polls.some(
-    (call) => hasTimedOut(call) || (call.completion.timeNs > recentNs && hasMessages(call)),
+function isDueToSlowness({ type }: Failure, calls: readonly Call[]): boolean {
+  const polls = finalPolls(calls);
+  if (type === FAILED_FINAL_READ) {
+    return polls.some((call) => call.type === "ok" || hasTimedOut(call));
+  }
+  const recentNs = (polls.at(-1)?.completion.timeNs ?? 0) - RECENT_POLL_MS * 1e6;
+  return (
+    type === "unseen" &&
+    polls.some((call) => call.completion.timeNs > recentNs && hasMessages(call))
   );
 }
 
