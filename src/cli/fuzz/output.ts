@@ -3,7 +3,9 @@
 import { type Suspect } from "../../harness/fuzz/confirm.ts";
 import { countOperations } from "../../harness/fuzz/coverage.ts";
 import { type FuzzResult } from "../../harness/fuzz/fuzz.ts";
-import { pluralize } from "../../harness/history/text.ts";
+import { suggestSeconds } from "../../harness/fuzz/gaps.ts";
+import { mayBeDueToSharedFiles } from "../../harness/fuzz/suspects.ts";
+import { formatList, pluralize } from "../../harness/history/text.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { ExitCode } from "../exit.ts";
 import { formatTestCommand } from "../spec/repeat.ts";
@@ -59,13 +61,35 @@ function printCoverage(out: Stream, result: FuzzReport): void {
     out.print(out.paint("warning", `${verdict}: no run finished.${advice}`));
     return;
   }
-  const text = `${verdict}: no finding after ${effort} (${clocks}).`;
-  out.print(out.paint(isValid ? "success" : "warning", wrap(text)));
+  const isThorough = result.gaps.length === 0;
+  const caveat = isValid && !isThorough ? ", but incomplete" : "";
+  const text = `${verdict}${caveat}: no finding after ${effort} (${clocks}).`;
+  out.print(out.paint(isValid && isThorough ? "success" : "warning", wrap(text)));
+  const caveats = describeCaveats(result);
+  if (caveats.length > 0) out.print(wrap(caveats.join(" ")));
   out.print(`\n${formatTable(coverage.describe(), 11)}`);
   if (undecided === undefined) return;
   const { runNumber, failure, trial } = undecided;
   out.print(`\n${wrap(`Run ${runNumber} failed, but was not confirmed: ${failure.text}`)}`);
+  if (mayBeDueToSharedFiles(trial, failure)) out.print(`\n${wrap(SHARED_FILES_ADVICE)}\n`);
   out.print(`Repeat: ${formatTestCommand(trial, command.output.store)}`);
+}
+
+const SHARED_FILES_ADVICE =
+  "Other runs were in progress at the time. If the node keeps files, those runs may have used the " +
+  "same ones. To rule that out, add --jobs 1.";
+
+/** The sentences that say what the search did not try. */
+function describeCaveats(result: FuzzReport): readonly string[] {
+  const { gaps, unfinishedClocks, failedStartCount, signalExitCode } = result;
+  const sentences = unfinishedClocks.map((clock) => `No run in ${clock} time finished.`);
+  if (failedStartCount > 0) {
+    sentences.push(`Skipped ${pluralize(failedStartCount, "run")} that failed during start-up.`);
+  }
+  if (gaps.length === 0) return sentences;
+  const missing = gaps.map(({ text }) => text);
+  const advice = signalExitCode === undefined ? ` Try --time ${suggestSeconds(gaps)}.` : "";
+  return [`Not covered: ${formatList(missing, "and")}.${advice}`, ...sentences];
 }
 
 /** The line that `--verbose` prints for each run. */
@@ -87,6 +111,8 @@ export function describeTrial(
 
 export function toJson(result: FuzzReport): object {
   const { command, coverage, realTimeRunCount, searchMs, conclusion, path } = result;
+  // A search that stops at a finding is not meant to cover everything.
+  const gaps = conclusion === undefined ? result.gaps : [];
   const code = verdictCode(result);
   const isComplete = result.signalExitCode === undefined || conclusion !== undefined;
   const validity = { 0: true, 1: false, 2: "unknown" }[code] ?? null;
@@ -99,6 +125,8 @@ export function toJson(result: FuzzReport): object {
       "real-time-run-count": realTimeRunCount,
       "search-ms": Math.round(searchMs),
       varied: coverage,
+      "not-covered": gaps.map(({ name }) => name),
+      "suggested-time": suggestSeconds(gaps) ?? null,
     },
     finding: conclusion === undefined ? null : findingToJson(conclusion, command, path),
   };

@@ -14,7 +14,6 @@ import { inDirectory } from "./directory.ts";
  */
 export function canIsolate(node: NodeSpec): boolean {
   if (node.kind !== "bin") return false;
-  const exists = (path: string): boolean => existsSync(path) || existsSync(resolve(tmpdir(), path));
   return !possiblePaths(node.args).some((path) => !isAbsolute(path) && exists(path));
 }
 
@@ -22,6 +21,10 @@ export function canIsolate(node: NodeSpec): boolean {
 export function mayShareFiles(node: NodeSpec): boolean {
   if (node.kind === "built-in") return node.data !== undefined;
   return !canIsolate(node) || possiblePaths(node.args).some((path) => isAbsolute(path));
+}
+
+function exists(path: string): boolean {
+  return existsSync(path) || existsSync(resolve(tmpdir(), path));
 }
 
 /** The arguments, with `--name=value` reduced to its value. */

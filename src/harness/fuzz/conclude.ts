@@ -5,12 +5,19 @@
  * has it. The user's own test is the one that the command line specifies.
  */
 
-import { type Trial } from "../pool/pool.ts";
+import { type Pool, type Trial } from "../pool/pool.ts";
 import { failuresIn, isSameFailure } from "../shrink/failure.ts";
 import { shrink, type Shrunk } from "../shrink/shrink.ts";
 import { type RunSpec } from "../spec.ts";
-import { ordinaryRun, unusualConditions, type Condition } from "./conditions.ts";
+import { type Failure } from "../workloads/failure.ts";
+import {
+  ordinaryRun,
+  unusualConditions,
+  withSimultaneousRequests,
+  type Condition,
+} from "./conditions.ts";
 import { needsRealTime, showsFailure, type Finding, type RerunContext } from "./confirm.ts";
+import { failedAtStartup, mayBeDueToSharedFiles } from "./suspects.ts";
 
 export interface Conclusion {
   readonly finding: Finding;
@@ -41,79 +48,125 @@ export async function conclude(
   seconds: number,
   progress: (text: string) => void,
 ): Promise<Conclusion> {
-  const { pool, signal } = context;
+  const { signal, options } = context;
   const { trial, failure } = finding;
   const unshrunk = withoutShrinking(finding);
-  if (signal.aborted || seconds < MIN_SHRINK_SECONDS) return unshrunk;
+  // A run that ended during start-up has no operations or faults to remove.
+  if (signal.aborted || seconds < MIN_SHRINK_SECONDS || failedAtStartup(trial)) return unshrunk;
 
+  const failedRuns = [...(finding.otherRuns ?? [])];
+  const pool = observePool(context.pool, (other) => {
+    if (hasFailure(other, failure)) failedRuns.push(other.spec);
+  });
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(Math.floor(seconds * 1000))]);
-  const timed = { ...context, signal: deadline };
+  const timed = { options, pool, signal: deadline };
   const failures = failuresIn(trial).filter((other) => isSameFailure(failure, other));
   const [needed, result] = await Promise.all([
     neededConditions(finding, timed),
     shrink({ ...trial, failures }, { pool, seconds, signal, progress }),
   ]);
-  // The status "slow" means that the nodes converge only with a longer recovery period. For such a
-  // finding, discard a shrunk run whose recovery period is shorter than the original run's. Even
-  // nodes that are fast enough could fail to converge in that shorter period.
-  const isUsable =
-    "plan" in result &&
-    (finding.status !== "slow" ||
-      result.plan.options.recoverySeconds >= finding.spec.recoverySeconds);
-  if (!isUsable) {
-    return { ...unshrunk, conditions: needed, realTime: await replay(finding, timed) };
+  const shrunk = "plan" in result && (await isUsable(result, finding, timed)) ? result : undefined;
+  const realTime = shrunk === undefined ? await replay(finding, timed) : shrunk.realTime;
+  // One failing run without a condition disproves it, whichever stage made that run.
+  const seen = failedRuns.map((spec) => unusualConditions(spec, options.space));
+  const conditions = needed.filter(({ name }) =>
+    seen.every((present) => present.some((other) => other.name === name)),
+  );
+  return { finding, shrunk, trial: shrunk?.trial ?? trial, conditions, realTime };
+}
+
+/** How many times a shrunk run is repeated on its own before it is blamed on shared files. */
+const SOLO_ATTEMPTS = 3;
+
+async function isUsable(shrunk: Shrunk, finding: Finding, context: RerunContext): Promise<boolean> {
+  const { trial, failure, plan } = shrunk;
+  // Even nodes that converge fast enough could fail to do so in a shorter recovery period.
+  const isHurried = plan.options.recoverySeconds < finding.spec.recoverySeconds;
+  if (finding.status === "slow" && isHurried) return false;
+  if (!mayBeDueToSharedFiles(trial, failure)) return true;
+  const options = { isRealTime: trial.spec.clock === "real", isExclusive: true };
+  for (let attempt = 0; attempt < SOLO_ATTEMPTS; attempt++) {
+    // If time runs out, there is no evidence against the shrunk run.
+    if ((await showsFailure(trial.spec, failure, context, options)) !== false) return true;
   }
-  // The shrinker may have removed a condition that seemed necessary.
-  const remaining = unusualConditions(result.trial.spec, context.options.space);
-  const conditions = needed.filter(({ name }) => remaining.some((other) => other.name === name));
-  return { finding, shrunk: result, trial: result.trial, conditions, realTime: result.realTime };
+  return false;
+}
+
+function hasFailure(trial: Trial, failure: Failure): boolean {
+  return failuresIn(trial).some((other) => isSameFailure(failure, other));
+}
+
+/** Returns a pool that also passes each finished run to `onTrial`. */
+function observePool(pool: Pool, onTrial: (trial: Trial) => void): Pool {
+  return {
+    get clock() {
+      return pool.clock;
+    },
+    get concurrency() {
+      return pool.concurrency;
+    },
+    hasRealTime: pool.hasRealTime,
+    async run(...args) {
+      const trial = await pool.run(...args);
+      if (trial !== undefined) onTrial(trial);
+      return trial;
+    },
+    [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
+  };
 }
 
 /**
- * A control is the failing run with one condition removed. In virtual time, each control is tried
- * with up to this many seeds, because a race may not recur with the first seed.
+ * The failing run and each control are tried with this many new seeds. If a condition makes no
+ * difference, the chance that the run always fails and the control never does is at most 1 in 64.
  */
-const CONTROL_SEEDS = 3;
+const SEED_COUNT = 3;
+
+/** The user's own test gets fewer seeds if it is large, to keep near this many nodes in all. */
+const MAX_NODES_IN_ORDINARY_RUNS = 10;
 
 /**
- * A control with a large cluster is tried with fewer seeds, so that the number of seeds times the
- * number of nodes stays near this limit.
- */
-const MAX_NODES_IN_CONTROLS = 10;
-
-/**
- * Returns the conditions that the failure depends on and that the user's own test never has. Each
- * condition is tested with a control. The condition is needed if the failure disappears in that
- * control. If a short version of the user's own test shows the failure too, none of the conditions
- * is needed, so the result is empty.
+ * Returns the conditions that the failure depends on and that the user's own test never has. A
+ * condition is needed if the run fails with every seed, and its controls fail with none. No
+ * condition is needed if a short version of the user's own test shows the failure too.
  */
 export async function neededConditions(
   finding: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
-  const { spec, failure, status, isReliable } = finding;
-  // This failure did not recur even in an exact rerun, so a passing control would prove nothing.
-  if (status === "seen-once") return [];
-  const { space } = context.options;
-  // For a flaky failure, test only the latency and partition conditions. The controls for the other
-  // conditions change the cluster or the load. Such a change shifts the timing, and so can hide the
-  // failure by chance.
-  const conditions = unusualConditions(spec, space).filter(
-    ({ name }) => isReliable !== false || name === "latency" || name === "partition",
-  );
-  if (conditions.length === 0) return [];
-  const isRealTime = context.pool.clock === "real" || needsRealTime(finding, context.pool);
-  const passes = async (control: RunSpec): Promise<boolean> => {
-    const maxCount = isRealTime ? 1 : CONTROL_SEEDS;
-    const count = Math.min(maxCount, Math.ceil(MAX_NODES_IN_CONTROLS / control.nodes.length));
-    const results = Array.from({ length: count }, (_, offset) =>
-      showsFailure({ ...control, seed: spec.seed + offset }, failure, context, { isRealTime }),
+  const { spec, failure, status } = finding;
+  const { options, pool, signal } = context;
+  const conditions = unusualConditions(spec, options.space);
+  if (status === "seen-once" || conditions.length === 0) return [];
+  const isRealTime = pool.clock === "real" || needsRealTime(finding, pool);
+  /** True if the run is as expected with every seed. A run that was cut short proves nothing. */
+  const isAlways = async (expected: "failing" | "passing", run: RunSpec, count = SEED_COUNT) => {
+    const trials = Array.from({ length: count }, (_, index) =>
+      pool.run({ ...run, seed: spec.seed + 1 + index }, signal, { isRealTime }),
     );
-    return (await Promise.all(results)).every((hasFailed) => hasFailed === false);
+    return (await Promise.all(trials)).every((trial) => {
+      if (trial === undefined) return false;
+      if (hasFailure(trial, failure)) return expected === "failing";
+      return expected === "passing" && trial.outcome.end === "complete";
+    });
   };
-  const controls = [ordinaryRun(space), ...conditions.map(({ control }) => control)];
-  const [passesOrdinarily, ...passesWithout] = await Promise.all(controls.map(passes));
-  return passesOrdinarily ? conditions.filter((_, index) => passesWithout[index]) : [];
+  const ordinary = ordinaryRun(options.space);
+  const ordinaryCount = Math.ceil(MAX_NODES_IN_ORDINARY_RUNS / ordinary.nodes.length);
+  const premises = await Promise.all([
+    isAlways("failing", spec),
+    isAlways("passing", ordinary, Math.min(SEED_COUNT, ordinaryCount)),
+  ]);
+  if (premises.includes(false)) return [];
+  const areNeeded = await Promise.all(
+    conditions.map(async ({ name, control }) => {
+      const results = await Promise.all([
+        isAlways("passing", control),
+        // Latency may only have made operations overlap, which they can also do without it.
+        name !== "latency" || isAlways("passing", withSimultaneousRequests(control), 1),
+      ]);
+      return !results.includes(false);
+    }),
+  );
+  return conditions.filter((_, index) => areNeeded[index]);
 }
 
 /** Reruns a failure that was found in virtual time, to see whether it also occurs in real time. */

@@ -1,11 +1,12 @@
 /**
  * Finds the conditions that a failing fuzz run has but the user's own test never has, such as extra
  * latency or a smaller cluster. Each condition comes with a control, which is the same run without
- * that condition. If the control passes, the failure depends on the condition.
+ * that condition. conclude.ts compares the two.
  */
 
 import { pluralize } from "../history/text.ts";
 import { type Scenario } from "../run/faults/scenario.ts";
+import { sortByTime } from "../shrink/plan.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { clientsPerNode, withNodes, type SearchSpace } from "./space.ts";
 import { type RunSpec } from "../spec.ts";
@@ -96,6 +97,13 @@ const MAX_ORDINARY_RUN_SECONDS = 5;
 export function ordinaryRun({ base }: SearchSpace): RunSpec {
   if (base.scenario.length > 0) return base;
   return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, MAX_ORDINARY_RUN_SECONDS) };
+}
+
+/** Returns the same run with every scripted request sent at the time of the first one. */
+export function withSimultaneousRequests(run: RunSpec): RunSpec {
+  const atMs = run.scenario.find(isRequest)?.atMs ?? 0;
+  const steps = run.scenario.map((step) => (isRequest(step) ? { ...step, atMs } : step));
+  return { ...run, scenario: sortByTime(steps) };
 }
 
 function isRequest({ action }: Scenario[number]): boolean {

@@ -10,7 +10,9 @@ import { type RunSpec } from "../spec.ts";
 import { type FuzzOptions } from "./space.ts";
 import {
   dependsOnSpeed,
+  failedAtStartup,
   isSelfEvident,
+  mayBeDueToSharedFiles,
   mayRecover,
   suspectsIn,
   withLongRecovery,
@@ -44,6 +46,10 @@ export interface Finding extends Suspect {
   readonly isReliable?: boolean;
   /** For the status "slow", the recovery period with which the nodes did converge. */
   readonly curedAfterSeconds?: number;
+  /** Set if the failure occurred during start-up. "sometimes" means that other runs did start. */
+  readonly startup?: "always" | "sometimes";
+  /** The specs of some other runs that showed the same failure. */
+  readonly otherRuns?: readonly RunSpec[];
 }
 
 export interface RerunContext {
@@ -53,7 +59,7 @@ export interface RerunContext {
 }
 
 /**
- * A real-time rerun starts several copies of the run in parallel, because a single copy may not
+ * A real-time rerun has several copies of the run, because a single copy may not
  * reproduce a race. This is the maximum number of copies.
  */
 const MAX_COPIES = 3;
@@ -69,7 +75,7 @@ export type Confirmation =
   | Finding
   /** The failure did not recur, and a busy machine is enough to explain it. */
   | "false-alarm"
-  /** The failure is probably a bug, but the reruns did not prove it. */
+  /** The failure may be a bug, but the reruns did not prove it. */
   | "inconclusive";
 
 /**
@@ -84,18 +90,21 @@ export async function confirm(
   context: RerunContext,
   shouldScreenFirst: boolean,
 ): Promise<Confirmation> {
-  const { spec, failure } = suspect;
+  const { spec, failure, trial } = suspect;
   const isRealTime = needsRealTime(suspect, context.pool);
+  if (failedAtStartup(trial)) return confirmAtStartup(suspect, context, isRealTime);
   // A failure that depends on speed, such as a timeout, gets only one copy. The load of several
   // copies could itself cause such a failure.
   const copies = isRealTime && !dependsOnSpeed(failure) ? copyCount(spec, context) : 1;
-  /** Runs the copies, and returns how many of them show the failure. */
+  // The pool executes exclusive runs one at a time if they may share files.
+  const isSerial = trial.mayHaveSharedFiles === true;
+  /** Runs the copies, and returns the fraction of them that show the failure. */
   const rerun = async (variant: RunSpec, isExclusive: boolean, signal = context.signal) => {
-    const options = { isRealTime, isExclusive };
-    const results = Array.from({ length: copies }, () =>
-      showsFailure(variant, failure, { ...context, signal }, options),
-    );
-    return (await Promise.all(results)).filter(Boolean).length;
+    const attempt = () =>
+      showsFailure(variant, failure, { ...context, signal }, { isRealTime, isExclusive });
+    if (isSerial && isExclusive) return untilFailure(copies, attempt);
+    const results = await Promise.all(Array.from({ length: copies }, attempt));
+    return results.filter(Boolean).length / copies;
   };
   const unconfirmed = classifyUnrepeated(suspect);
   const needsLongRecovery = mayRecover(failure, spec) && !suspect.hadLongRecovery;
@@ -104,27 +113,76 @@ export async function confirm(
   if (shouldScreenFirst && (await rerun(needsLongRecovery ? longRun : spec, false)) === 0)
     return unconfirmed;
   if (!needsLongRecovery) {
-    const count = await rerun(spec, true);
-    return count > 0
-      ? { ...suspect, status: "confirmed", isReliable: count === copies }
-      : unconfirmed;
+    const rate = await rerun(spec, true);
+    return rate > 0 ? { ...suspect, status: "confirmed", isReliable: rate === 1 } : unconfirmed;
   }
 
-  // Rerun with the usual recovery period and with the long one, at the same time.
-  const stopLongRun = new AbortController();
-  const usual = rerun(spec, true).then((count) => {
-    if (count === 0) stopLongRun.abort();
-    return count;
-  });
-  const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
-  const [usualCount, longCount] = await Promise.all([usual, long]);
-  if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
-  if (failure.kind !== "missing" || usualCount === 0) return unconfirmed;
+  let usualRate: number;
+  if (isSerial) {
+    // There may be time for only one of the two reruns, so start with the one that can confirm.
+    if (await showsFailure(longRun, failure, context, { isRealTime, isExclusive: true })) {
+      return { ...suspect, status: "confirmed", isReliable: true };
+    }
+    usualRate = await rerun(spec, true);
+  } else {
+    // Rerun with the usual recovery period and with the long one, at the same time.
+    const stopLongRun = new AbortController();
+    const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
+    const usual = rerun(spec, true).then((rate) => {
+      if (rate === 0) stopLongRun.abort();
+      return rate;
+    });
+    const rates = await Promise.all([usual, long]);
+    [usualRate] = rates;
+    if (rates[1] > 0) return { ...suspect, status: "confirmed", isReliable: usualRate === 1 };
+  }
+  if (failure.kind !== "missing" || usualRate === 0) return unconfirmed;
   // The final reads lacked a write with the usual recovery period, but not with the long one. That
   // may be luck if the failure is a rare race. So report slow convergence only if most of the
   // copies with the usual period failed.
-  if (usualCount <= copies / 2 || context.signal.aborted) return "inconclusive";
+  if (usualRate <= 0.5 || context.signal.aborted) return "inconclusive";
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };
+}
+
+/** Makes up to `count` attempts, until one fails. Returns the fraction of them that failed. */
+async function untilFailure(
+  count: number,
+  attempt: () => Promise<boolean | undefined>,
+): Promise<number> {
+  for (let made = 1; made <= count; made++) if (await attempt()) return 1 / made;
+  return 0;
+}
+
+/** How many times the nodes are started, to tell a race from a node that can never start. */
+const STARTUP_ATTEMPTS = 4;
+
+/** Starts the same cluster again without any load. The seed decides the order of the nodes. */
+async function confirmAtStartup(
+  suspect: Suspect,
+  { options, pool, signal }: RerunContext,
+  isRealTime: boolean,
+): Promise<Confirmation> {
+  const { spec, failure } = suspect;
+  const idle = { ...spec, rate: 0, timeLimitSeconds: 0, recoverySeconds: 0 };
+  const count = dependsOnSpeed(failure) ? 1 : STARTUP_ATTEMPTS;
+  let recurrenceCount = 0;
+  let hasStarted = false;
+  for (let index = 0; index < count; index++) {
+    const attempt = { ...idle, faults: [], scenario: [], seed: spec.seed + index };
+    // The last attempt is in real time, in case it is the tracer that the node cannot start under.
+    const trialOptions = { isRealTime: isRealTime || index === count - 1, isExclusive: true };
+    const trial = await pool.run(attempt, signal, trialOptions);
+    if (trial === undefined) return classifyUnrepeated(suspect);
+    const failures = failedAtStartup(trial) ? suspectsIn(trial, options.space.base) : [];
+    if (failures.some((other) => isSameFailure(failure, other))) recurrenceCount++;
+    hasStarted ||= !failedAtStartup(trial);
+  }
+  const startup = hasStarted ? "sometimes" : "always";
+  if (recurrenceCount > 0) {
+    return { ...suspect, status: "confirmed", isReliable: recurrenceCount === count, startup };
+  }
+  const unrepeated = classifyUnrepeated(suspect);
+  return typeof unrepeated === "string" ? unrepeated : { ...unrepeated, startup };
 }
 
 /**
@@ -138,7 +196,8 @@ export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean 
 
 /** Classifies a failure that the reruns did not show again. */
 function classifyUnrepeated(suspect: Suspect): Confirmation {
-  const { failure } = suspect;
+  const { failure, trial } = suspect;
+  if (mayBeDueToSharedFiles(trial, failure)) return "inconclusive";
   if (isSelfEvident(failure)) return { ...suspect, status: "seen-once" };
   // The kind "crash" also covers protocol violations, such as two interleaved messages. A violation
   // that does not recur usually comes from a rare race, but it does not prove a bug. On a busy

@@ -4,7 +4,9 @@
  */
 
 import { type RunResult } from "../execute.ts";
-import { formatList, pluralize } from "../history/text.ts";
+import { formatList } from "../history/text.ts";
+import { type FaultRecord } from "../run/faults/fault-records.ts";
+import { type FaultName } from "../run/faults/kinds.ts";
 import { clientsPerNode, usesKeys } from "./space.ts";
 
 type Range = readonly [min: number, max: number];
@@ -19,7 +21,7 @@ export class Coverage {
   readonly #faults = new Set<string>();
 
   record(result: RunResult): void {
-    const { spec, verdict } = result;
+    const { spec } = result;
     const operationCount = countOperations(result);
     this.runCount++;
     this.operationCount += operationCount;
@@ -29,9 +31,9 @@ export class Coverage {
     if (usesKeys(spec)) this.#extend("keys", spec.keyCount);
     this.#extend("latency-ms", spec.latencyMs);
     if (spec.latencyMs > 0) this.#distributions.add(spec.latencyDistribution);
-    for (const { kind, startMs, endMs } of verdict?.faults ?? []) {
+    for (const { kind, durationMs } of injectedFaults(result)) {
       this.#faults.add(kind);
-      this.#extend("fault-ms", Math.round((endMs ?? spec.timeLimitSeconds * 1000) - startMs));
+      this.#extend("fault-ms", Math.round(durationMs));
     }
   }
 
@@ -41,14 +43,12 @@ export class Coverage {
       const [min, max] = this.#ranges.get(measure) ?? [0, 0];
       return min === max ? `${min}` : `${min} to ${max}`;
     };
+    const noun = range("operations") === "1" ? "operation" : "operations";
     const distributions = [...this.#distributions].toSorted().join(", ");
     const longestSeconds = Math.ceil((this.#ranges.get("fault-ms")?.[1] ?? 0) / 1000);
     const faults = `${formatList([...this.#faults].toSorted(), "and")}, lasting up to ${longestSeconds} s`;
     return [
-      [
-        "load",
-        `${range("operations")} per run, ${pluralize(this.operationCount, "operation")} in all`,
-      ],
+      ["load", `${range("operations")} ${noun} per run, ${this.operationCount} in all`],
       ["nodes", range("nodes")],
       ["clients", `${range("clients-per-node")} per node`],
       ...(this.#ranges.has("keys") ? [["keys", range("keys")] as const] : []),
@@ -69,6 +69,27 @@ export class Coverage {
     const [min, max] = this.#ranges.get(measure) ?? [value, value];
     this.#ranges.set(measure, [Math.min(min, value), Math.max(max, value)]);
   }
+}
+
+export interface InjectedFault {
+  readonly kind: FaultName;
+  readonly durationMs: number;
+}
+
+export function injectedFaults({ spec, verdict }: RunResult): readonly InjectedFault[] {
+  // The history records a scenario's cut as a partition, even if it is in only one direction.
+  const hasOneWayCut = spec.scenario.some(({ action }) => action === "cut-one-way");
+  return (verdict?.faults ?? []).map((fault) => ({
+    kind: hasOneWayCut && isOneWay(fault) ? "one-way" : fault.kind,
+    durationMs: (fault.endMs ?? spec.timeLimitSeconds * 1000) - fault.startMs,
+  }));
+}
+
+function isOneWay({ cuts }: FaultRecord): boolean {
+  const blocked = new Map(cuts);
+  return cuts.some(([receiver, sources]) =>
+    sources.some((source) => !blocked.get(source)?.includes(receiver)),
+  );
 }
 
 /** The number of operations before the final reads. */

@@ -83,7 +83,7 @@ export function appliesTo(nodes: readonly string[], kind: FaultName): boolean {
 
 const HEAL: FaultAction = { action: "heal" };
 
-function generateActions(
+export function generateActions(
   random: Random,
   { nodes, lossProbability, duplicateProbability }: TestOptions,
   kind: FaultName,

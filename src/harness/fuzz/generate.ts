@@ -1,5 +1,5 @@
 /**
- * Generates the fuzzer's runs. The first runs are tiny, because a small run is fast, and if it
+ * Generates the fuzzer's random runs. The first runs are tiny, because a small run is fast, and if it
  * fails it is quick to minimise. Later runs grow towards the size of the user's test.
  *
  * Most runs are scripted: a scenario gives the time of every operation and fault. The rest use the
@@ -52,15 +52,20 @@ export function generateRun(space: SearchSpace, index: number): RunSpec {
     return { ...base, faults: space.faults, seed };
   }
   const growth = 2 ** Math.min(index / RUNS_PER_DOUBLING, 20);
-  // Ignore a fractional availability goal, such as 0.99. In a short run, a partition can last from
-  // start to end, so even a correct node could miss such a goal.
-  const availability = base.availability === "total" ? base.availability : undefined;
-  const run = { ...varyOptions(random, space, growth), seed, availability };
+  const run = { ...withoutFractionalGoal(varyOptions(random, space, growth)), seed };
   const needsRandomLoad = fixed.has("rate") || fixed.has("scenario");
   // The first four runs are always scripted, unless the user's options require a random load.
   return needsRandomLoad || (index >= 4 && random.chance(RANDOM_LOAD_PROBABILITY))
     ? withRandomLoad(random, space, run, growth)
     : withScript(random, space, run, growth);
+}
+
+/**
+ * Drops an availability goal such as 0.99. In a short run, a partition can last from start to end,
+ * so even a correct node could miss such a goal.
+ */
+export function withoutFractionalGoal(run: RunSpec): RunSpec {
+  return run.availability === "total" ? run : { ...run, availability: undefined };
 }
 
 /**

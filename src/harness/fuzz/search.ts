@@ -6,21 +6,30 @@
  */
 
 import { type Pool, type Trial } from "../pool/pool.ts";
-import { type FailureKind } from "../workloads/failure.ts";
+import { type Failure, type FailureKind } from "../workloads/failure.ts";
+import { isSameFailure } from "../shrink/failure.ts";
 import { minDurationMs } from "../shrink/plan.ts";
-import { type RunSpec } from "../spec.ts";
+import { type ClockKind, type RunSpec } from "../spec.ts";
 import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { Coverage } from "./coverage.ts";
-import { generateRun } from "./generate.ts";
+import { findGaps, type Gap } from "./gaps.ts";
+import { Schedule, type Basic } from "./schedule.ts";
 import { type FuzzOptions } from "./space.ts";
-import { dependsOnSpeed, isSelfEvident, suspectsIn, withLongRecovery } from "./suspects.ts";
+import {
+  dependsOnSpeed,
+  failedAtStartup,
+  isSelfEvident,
+  mayBeDueToSharedFiles,
+  suspectsIn,
+  withLongRecovery,
+} from "./suspects.ts";
 
 /** The extra time allowed for confirming and shrinking after the time budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
 
 /**
- * The first `MIN_RUNS` runs are submitted even if they are too long for the time budget. The search
- * continues past the budget until at least one run has finished.
+ * The basics and the first `MIN_RUNS` runs are submitted even if they are too long for the time
+ * budget. The search continues past the budget until at least one run has finished.
  */
 const MIN_RUNS = 4;
 
@@ -57,6 +66,9 @@ const BATCH_SIZE = 3;
 /** When suspects are ranked by cost, each history entry counts as this much extra run time. */
 const COST_PER_ENTRY_MS = 50;
 
+/** How many failing runs are remembered, as evidence about the conditions that a failure needs. */
+const MAX_FAILED_RUNS = 100;
+
 export interface SearchObserver {
   /** Called for each generated run that finishes. */
   onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
@@ -69,6 +81,12 @@ export interface SearchResult {
   readonly finding: Finding | undefined;
   /** A failure that the search has neither confirmed nor dismissed, if there is one. */
   readonly undecided: Suspect | undefined;
+  /** The basics that the search has not covered. */
+  readonly gaps: readonly Gap[];
+  /** The clocks on which runs were started, but none finished. */
+  readonly unfinishedClocks: readonly ClockKind[];
+  /** The number of runs that were discarded because of `skipsStartupFailures`. */
+  readonly failedStartCount: number;
 }
 
 /** A finding with a higher rank is more serious. */
@@ -90,6 +108,7 @@ export class Search {
   readonly #pool: Pool;
   readonly #observer: SearchObserver;
   readonly #deadlineMs: number;
+  readonly #schedule: Schedule;
   /** Aborted when the time budget is spent. It stops generated runs, but not confirmation. */
   readonly #budget = new AbortController();
   /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
@@ -109,6 +128,13 @@ export class Search {
    * other runs. Those runs are stopped only if that rerun fails too.
    */
   readonly #falseAlarms = new Set<FailureKind>();
+  readonly #failedRuns: { readonly spec: RunSpec; readonly failure: Failure }[] = [];
+  readonly #startedClocks = new Set<ClockKind>();
+  readonly #finishedClocks = new Set<ClockKind>();
+  #uncovered: readonly Basic[];
+  /** True once the nodes of any run have got through start-up. */
+  #hasStarted = false;
+  #failedStartCount = 0;
   #isTimeUp = false;
   #taskCount = 0;
   #nextIndex = 0;
@@ -122,6 +148,8 @@ export class Search {
     this.#pool = pool;
     this.#observer = observer;
     this.#deadlineMs = performance.now() + options.seconds * 1000;
+    this.#schedule = new Schedule(options.space, pool.hasRealTime);
+    this.#uncovered = this.#schedule.basics.slice(0, options.maxRuns);
   }
 
   /** The suspects that are being confirmed or are waiting to be. */
@@ -152,12 +180,25 @@ export class Search {
 
   result(): SearchResult {
     const { coverage, realTimeRunCount, inconclusive, pending } = this;
+    const finding = bestFinding(this);
     return {
       coverage,
       realTimeRunCount,
-      finding: bestFinding(this),
+      finding: finding && this.#withEvidence(finding),
       undecided: inconclusive ?? pending[0],
+      gaps: findGaps(this.#options, this.#uncovered, coverage.runCount),
+      unfinishedClocks: [...this.#startedClocks.difference(this.#finishedClocks)],
+      failedStartCount: this.#failedStartCount,
     };
+  }
+
+  /** Adds what the search's other runs show about a finding. */
+  #withEvidence(finding: Finding): Finding {
+    const otherRuns = this.#failedRuns
+      .filter(({ failure }) => isSameFailure(finding.failure, failure))
+      .map(({ spec }) => spec);
+    const isOccasional = this.#hasStarted && failedAtStartup(finding.trial);
+    return { ...finding, otherRuns, ...(isOccasional && { startup: "sometimes" }) };
   }
 
   #stop(): void {
@@ -184,14 +225,17 @@ export class Search {
     const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.concurrency : 1;
     while (this.#queuedCount < maxQueued && this.#hasMoreRuns()) {
       const index = this.#nextIndex++;
-      const isSideRun = isVirtual && this.#hasRoomForSideRun(index);
+      const { spec: generated, needsRealTime } = this.#schedule.at(index);
+      const isBasic = index < this.#schedule.basics.length;
+      const isSideRun =
+        isVirtual && (isBasic ? needsRealTime : this.#isSideRunDue(index, needsRealTime));
       const isRealTime = !isVirtual || isSideRun;
-      const generated = generateRun(this.#options.space, index);
       // Once the node is known to converge slowly, give every run a long recovery period, so that
       // the search finds only worse failures.
       const hadLongRecovery = this.finding?.status === "slow";
       const spec = hadLongRecovery ? withLongRecovery(generated, !isRealTime) : generated;
-      const fits = index < MIN_RUNS || performance.now() + minDurationMs(spec) < this.#deadlineMs;
+      const fits =
+        index < MIN_RUNS || isBasic || performance.now() + minDurationMs(spec) < this.#deadlineMs;
       if (!isVirtual && !fits) {
         this.#skippedCount++;
         continue;
@@ -207,7 +251,7 @@ export class Search {
     return !isExhausted && !this.#isTimeUp && !this.#end.signal.aborted;
   }
 
-  #hasRoomForSideRun(index: number): boolean {
+  #isSideRunDue(index: number, needsRealTime: boolean): boolean {
     const { hasRealTime, concurrency } = this.#pool;
     // Side runs are limited to half of --jobs, because they are slow. In the time that one side run
     // occupies a job slot, many virtual-time runs could have finished in that slot.
@@ -215,6 +259,7 @@ export class Search {
       REAL_TIME_RUNS_PER_WORKER * concurrency,
       Math.floor((this.#options.jobs ?? Infinity) / 2),
     );
+    if (needsRealTime) return limit > 0;
     const isDue = index >= MIN_RUNS && index % REAL_TIME_PERIOD === 0;
     return hasRealTime && isDue && this.#sideRunCount < limit;
   }
@@ -227,7 +272,8 @@ export class Search {
     hadLongRecovery: boolean,
   ): Promise<void> {
     let isQueued = !isSideRun;
-    const leaveQueue = (): void => {
+    const onStart = (clock: ClockKind): void => {
+      this.#startedClocks.add(clock);
       if (isQueued) this.#queuedCount--;
       isQueued = false;
       this.#fill();
@@ -235,19 +281,31 @@ export class Search {
     if (isSideRun) this.#sideRunCount++;
     else this.#queuedCount++;
     const { signal } = this.#budget;
-    const options = { isRealTime: isSideRun, onStart: leaveQueue };
+    const options = { isRealTime: isSideRun, onStart };
     const trial = await this.#pool.run(spec, signal, options);
     if (isSideRun) this.#sideRunCount--;
     if (trial === undefined) return;
 
+    this.#finishedClocks.add(trial.spec.clock);
+    const hasStarted = !failedAtStartup(trial);
+    this.#hasStarted ||= hasStarted;
+    if (!hasStarted && this.#hasStarted && this.#options.skipsStartupFailures === true) {
+      this.#failedStartCount++;
+      return;
+    }
     this.coverage.record(trial);
+    if (hasStarted) this.#uncovered = this.#uncovered.filter((basic) => !basic.isCoveredBy(trial));
     this.#enforceBudget();
     if (trial.spec.clock === "real") this.realTimeRunCount++;
     const runNumber = index + 1;
     const [failure] = suspectsIn(trial, this.#options.space.base);
     const suspect = failure && { runNumber, spec, trial, failure, hadLongRecovery };
     this.#observer.onTrial?.(runNumber, trial, suspect);
-    if (suspect !== undefined) await this.#investigate(suspect);
+    if (suspect === undefined) return;
+    if (this.#failedRuns.length < MAX_FAILED_RUNS) {
+      this.#failedRuns.push({ spec, failure: suspect.failure });
+    }
+    await this.#investigate(suspect);
   }
 
   /**
@@ -266,7 +324,7 @@ export class Search {
     if (this.#batches.has(kind)) return;
 
     this.#batches.set(kind, []);
-    if (suspect.trial.spec.clock === "real") {
+    if (suspect.trial.spec.clock === "real" && !failedAtStartup(suspect.trial)) {
       const delayMs = Math.min(MAX_GATHER_MS, minDurationMs(suspect.spec) / 4);
       await sleepUnlessAborted(delayMs, signal);
     }
@@ -305,8 +363,12 @@ export class Search {
     const { signal } = this.#end;
     const context = { options: this.#options, pool: this.#pool, signal };
     const confirmation = await confirm(suspect, context, this.#falseAlarms.has(kind));
-    if (confirmation === "inconclusive") this.inconclusive ??= suspect;
     const finding = typeof confirmation === "string" ? undefined : confirmation;
+    if (this.#options.skipsStartupFailures === true && failedAtStartup(suspect.trial)) {
+      this.#hasStarted ||= finding?.startup !== "always";
+      if (this.#hasStarted) return;
+    }
+    if (confirmation === "inconclusive") this.inconclusive ??= suspect;
     if (finding !== undefined && statusRank(finding) > statusRank(this.finding))
       this.finding = finding;
     if (finding?.status === "confirmed") this.#stop();
@@ -338,7 +400,9 @@ function sleepUnlessAborted(delayMs: number, signal: AbortSignal): Promise<void>
  */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;
-  const evident = pending.find(({ failure }) => isSelfEvident(failure));
+  const evident = pending.find(({ trial, failure }) => {
+    return isSelfEvident(failure) && !mayBeDueToSharedFiles(trial, failure);
+  });
   return evident === undefined ? finding : { ...evident, status: "seen-once" };
 }
 

@@ -14,6 +14,8 @@ export interface FuzzOptions {
   readonly maxRuns: number;
   /** The maximum number of concurrent runs, if the pool has one. */
   readonly jobs: number | undefined;
+  /** Discard the runs that fail during start-up, unless the nodes can never start. */
+  readonly skipsStartupFailures?: boolean;
 }
 
 /** An aspect of a run that the fuzzer varies, unless the user has set it explicitly. */

@@ -10,7 +10,12 @@ import { type Operation } from "../history/history.ts";
 import { type Trial } from "../pool/pool.ts";
 import { type NetworkEvent } from "../run/recording.ts";
 import { failuresIn, isTimeout } from "../shrink/failure.ts";
-import { type Failure, type FailureKind, hasTimedOut } from "../workloads/failure.ts";
+import {
+  FAILED_FINAL_READ,
+  type Failure,
+  type FailureKind,
+  hasTimedOut,
+} from "../workloads/failure.ts";
 import { hasFinalPhase } from "../shrink/plan.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { getWorkload } from "../workloads/index.ts";
@@ -30,6 +35,8 @@ export function suspectsIn(trial: Trial, base: TestOptions): readonly Failure[] 
   if (failures.length === 0) return [];
   const calls = pairCalls(outcome.history, spec.nodes, spec.concurrency);
   const isDueToSlowness = (failure: Failure): boolean => {
+    // A node that puts a deadline on its RPCs may reject every request if the latency is higher.
+    if (failure.type === FAILED_FINAL_READ && spec.latencyMs > base.latencyMs) return true;
     if (failure.kind === "safety" || failure.kind === "missing") {
       return getWorkload(spec.workload).isDueToSlowness?.(failure, calls) ?? false;
     }
@@ -53,6 +60,28 @@ export function dependsOnSpeed(failure: Failure): boolean {
 /** True if a single occurrence of the failure proves a bug, even if no rerun reproduces it. */
 export function isSelfEvident({ kind, type }: Failure): boolean {
   return kind === "safety" || type === "early-exit";
+}
+
+/** What Go, Java and ThreadSanitizer print when they detect unsynchronised access to memory. */
+const DATA_RACE_REPORT = /concurrent map |data race|ConcurrentModificationException/iu;
+
+/** True if the failure may have been caused by another run's use of the same files. */
+export function mayBeDueToSharedFiles(trial: Trial, failure: Failure): boolean {
+  const isAboutContent = failure.kind === "safety" || failure.kind === "missing";
+  const isCrash = failure.type === "early-exit" || failure.type === "no-start";
+  if (trial.mayHaveSharedFiles !== true || !(isAboutContent || isCrash)) return false;
+  const lines = isCrash ? trial.recording.logs.map(({ line }) => line) : [];
+  return ![failure.text, ...lines].some((text) => DATA_RACE_REPORT.test(text));
+}
+
+/** True if the run ended before every node had replied to `init` and, if sent, to `topology`. */
+export function failedAtStartup({ spec, outcome, recording }: Trial): boolean {
+  if (outcome.end !== "violation" || outcome.history.length > 0) return false;
+  const lastReply = getWorkload(spec.workload).hasTopology ? "topology_ok" : "init_ok";
+  const replies = recording.events.filter(({ type, dest, content }) => {
+    return type === "recv" && isClient(dest) && content["type"] === lastReply;
+  });
+  return new Set(replies.map(({ src }) => src)).size < spec.nodes.length;
 }
 
 /**

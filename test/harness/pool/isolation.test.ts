@@ -67,10 +67,13 @@ test.each([
   [["package.json"], false, true],
   [["--config=package.json"], false, true],
   [["--data", "/var/data"], true, true],
-])("a node with the arguments %j: can be isolated %p, may share files %p", (args, ...expected) => {
-  const node = { kind: "bin", path: "node", args } as const;
-  expect([canIsolate(node), mayShareFiles(node)]).toEqual(expected);
-});
+])(
+  "a node with the arguments %j: can be isolated %p, may share files %p",
+  (args, isIsolated, isShared) => {
+    const node = { kind: "bin", path: "node", args } as const;
+    expect([canIsolate(node), mayShareFiles(node)]).toEqual([isIsolated, isShared]);
+  },
+);
 
 test.each([
   [false, true],

@@ -1,0 +1,145 @@
+/** Tests that the fuzzer claims no more than its runs have shown. */
+
+import { describe, expect, test } from "bun:test";
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { conclude } from "../../../src/harness/fuzz/conclude.ts";
+import { confirm, type Finding } from "../../../src/harness/fuzz/confirm.ts";
+import { Search } from "../../../src/harness/fuzz/search.ts";
+import { suspectsIn } from "../../../src/harness/fuzz/suspects.ts";
+import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
+import { type Backend } from "../../../src/harness/clusters/backend.ts";
+import { type TestOptions } from "../../../src/harness/workloads/test-options.ts";
+import { type Host, Node } from "../../../src/index.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
+
+const ECHO = inProcessBackend((host) => {
+  const node = new Node(host);
+  node.on("echo", (request) => node.reply(request, { ...request.body, type: "echo_ok" }));
+  return node;
+});
+
+/** An echo node that crashes if `when` says so: during start-up, or at the end of the run. */
+function crashing(when: (run: TestOptions) => "start" | "end" | false, message = "oops"): Backend {
+  return {
+    async run(options, context) {
+      const moment = when(options);
+      const outcome = await ECHO.run(options, moment === "start" ? {} : context);
+      if (moment === false) return outcome;
+      const violations = [{ kind: "early-exit", node: "n0", timeMs: 0, message } as const];
+      const history = moment === "start" ? [] : outcome.history;
+      return { ...outcome, history, violations, end: "violation" };
+    },
+  };
+}
+
+const OPTIONS = parseFuzzArgs("-w echo --node-count 2 --time-limit 1 --seed 1".split(" "))!;
+
+function contextFor(node: Backend) {
+  return { options: OPTIONS, pool: inProcessPool(() => node), signal: NEVER_ABORTED };
+}
+
+async function suspectOn(node: Backend, mayHaveSharedFiles = false) {
+  const spec = { ...OPTIONS.space.base, clock: "virtual", latencyMs: 50, seed: 100 } as const;
+  const trial = { ...(await runTrial(spec, node)), mayHaveSharedFiles };
+  const failure = suspectsIn(trial, OPTIONS.space.base)[0]!;
+  return { runNumber: 1, spec, trial, failure, hadLongRecovery: false };
+}
+
+test.each([
+  ["no such file", true, "inconclusive"],
+  ["no such file", false, "seen-once"],
+  ["fatal error: concurrent map writes", true, "seen-once"],
+])(
+  "a crash with %j that does not recur, with shared files %p, is %s",
+  async (text, shares, status) => {
+    const suspect = await suspectOn(
+      crashing(() => "end", text),
+      shares,
+    );
+    const result = await confirm(suspect, contextFor(ECHO), false);
+    expect<string>(typeof result === "string" ? result : result.status).toBe(status);
+  },
+);
+
+async function search(node: Backend, skipsStartupFailures: boolean) {
+  const options = { ...OPTIONS, maxRuns: 12, skipsStartupFailures };
+  const run = new Search(
+    options,
+    inProcessPool(() => node),
+  );
+  await run.run(NEVER_ABORTED);
+  return run.result();
+}
+
+describe("a failure during start-up", () => {
+  test.each([false, true])(
+    "is reported unshrunk if no run starts (skipping: %p)",
+    async (skips) => {
+      const node = crashing(() => "start");
+      const { finding } = await search(node, skips);
+      expect(finding).toMatchObject({ runNumber: 1, status: "confirmed", startup: "always" });
+      expect((await conclude(finding!, contextFor(node), 60, () => {})).shrunk).toBeUndefined();
+    },
+  );
+
+  test("is a race if other runs start, and can then be skipped", async () => {
+    const node = crashing(({ seed }) => seed % 2 === 0 && "start");
+    expect((await search(node, false)).finding?.startup).toBe("sometimes");
+    const { finding, failedStartCount } = await search(node, true);
+    expect(finding).toBeUndefined();
+    expect(failedStartCount).toBeGreaterThan(0);
+  });
+});
+
+async function conditions(when: (run: TestOptions) => boolean, more: Partial<Finding> = {}) {
+  const node = crashing((run) => when(run) && "end");
+  const finding: Finding = { ...(await suspectOn(node)), status: "confirmed", ...more };
+  const conclusion = await conclude(finding, contextFor(node), 60, () => {});
+  return conclusion.conditions.map(({ name }) => name);
+}
+
+describe("latency is named as a condition", () => {
+  test("if the run always fails with it and never without it", async () => {
+    expect(await conditions(({ latencyMs }) => latencyMs > 0)).toEqual(["latency"]);
+  });
+
+  test("but not if the run rarely fails even with it", async () => {
+    expect(await conditions(({ latencyMs, seed }) => latencyMs > 0 && seed === 100)).toEqual([]);
+  });
+
+  test("or if another run of the search failed without it", async () => {
+    const otherRuns = [OPTIONS.space.base];
+    expect(await conditions(({ latencyMs }) => latencyMs > 0, { otherRuns })).toEqual([]);
+  });
+});
+
+/** Acknowledges every send. `rejects` chooses the polls that fail, and the others are empty. */
+async function titles(rejects: (pollNumber: number) => boolean, latencyMs: number) {
+  const makeNode = (host: Host): Node => {
+    const node = new Node(host);
+    let pollCount = 0;
+    node.on("send", (request) => node.reply(request, { type: "send_ok", offset: 0 }));
+    node.on("poll", (request) => {
+      const error = { type: "error", code: 0, text: "deadline exceeded" };
+      node.reply(request, rejects(++pollCount) ? error : { type: "poll_ok", msgs: {} });
+    });
+    return node;
+  };
+  const scenario = ["--scenario", '0s ask n0 {"type":"send","key":"0","msg":1}'];
+  const base = parseSpec([..."--challenge 5a --rate 0 --time-limit 1".split(" "), ...scenario]);
+  const trial = await runTrial({ ...base, latencyMs }, makeNode);
+  return suspectsIn(trial, base).map(({ title }) => title);
+}
+
+describe("a message that no final poll returned", () => {
+  test("counts as missing only if every final poll succeeded", async () => {
+    expect(await titles(() => false, 300)).toEqual(["message never polled"]);
+    expect(await titles((pollNumber) => pollNumber === 1, 0)).toEqual([]);
+  });
+
+  test("is blamed on the polls if they all fail, unless added latency can explain that", async () => {
+    expect(await titles(() => true, 0)).toEqual(["failed final poll"]);
+    expect(await titles(() => true, 300)).toEqual([]);
+  });
+});
