@@ -3,18 +3,23 @@
  * first failure that it can confirm.
  */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { fuzz, type FuzzResult } from "../harness/fuzz/fuzz.ts";
-import { openPool, type Trial } from "../harness/pool/pool.ts";
+import { fuzz, type FuzzObserver, type FuzzResult } from "../harness/fuzz/fuzz.ts";
+import { reproductionOf } from "../harness/fuzz/reproduce.ts";
+import { openPool } from "../harness/pool/pool.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
+import { findingToJson } from "./fuzz/finding.ts";
 import { describeTrial, fuzzExitCode, printResult, toJson } from "./fuzz/output.ts";
 import { formatOptions } from "./options.ts";
-import { storeTrial } from "./run/store.ts";
+import { directoryFor, loadFindings, type LoadedFinding } from "./saved/files.ts";
+import { formatKept, keepFinding, keptToJson, type Kept } from "./saved/keep.ts";
+import { describeReplay, replayToJson } from "./saved/output.ts";
+import { describeTest, excludingOption } from "./saved/select.ts";
 import { openInBrowser, printErr, printOut, redraw, stderr, stdout } from "./terminal.ts";
 import { rejectUnservedWorkload } from "./spec/examples.ts";
-import { type StoreOptions } from "./spec/settings.ts";
 import { wrap } from "./text.ts";
 
 const HELP = `usage: eddy fuzz [options] [-- node arguments]
@@ -24,7 +29,8 @@ const HELP = `usage: eddy fuzz [options] [-- node arguments]
 
 Searches for the bugs that a single test misses. It runs many short tests at
 once, varying the load, the latency, the timing of faults and the cluster size.
-The first confirmed failure is shrunk, explained and saved in store/. The tests
+The first confirmed failure is shrunk, explained and saved in eddy-regressions/,
+where the next search replays it first. Its run is stored in store/. The tests
 run in virtual time if possible. Ctrl+C stops the search and prints what it has
 found so far.
 
@@ -54,13 +60,23 @@ export const fuzzCommand: Command = async (args) => {
     const { output, notes, space } = command;
     for (const text of notes) printErr(`eddy fuzz: ${text}`);
     rejectUnservedWorkload(space.base);
+    const saved = loadSaved(command);
     const signal = abortOnSignal();
     reraiseSigintOnExit();
-    const result = await search(command, signal).finally(() => redraw(""));
-    const path = result.conclusion && store(result.conclusion.trial, output.store);
+    const result = await search(command, saved, signal).finally(() => redraw(""));
+    const { conclusion, replays } = result;
+    const kept = keep(result, command, saved);
+    const path = kept?.runPath;
     const report = { ...result, command, path, signalExitCode: signal.reason };
-    printResult(output.isJson ? stderr : stdout, report);
-    if (output.isJson) printOut(JSON.stringify(toJson(report)));
+    const out = output.isJson ? stderr : stdout;
+    printResult(out, report);
+    if (kept !== undefined) out.print(formatKept(kept));
+    if (output.isJson) {
+      const finding = conclusion &&
+        kept && { ...findingToJson(conclusion, command, path), ...keptToJson(kept) };
+      const json = { ...toJson(report), finding: finding ?? null };
+      printOut(JSON.stringify({ ...json, replays: replays.map(replayToJson) }));
+    }
     if (output.opensReport && path !== undefined) openInBrowser(join(path, "report.html"));
     return fuzzExitCode(report);
   } catch (error) {
@@ -68,7 +84,22 @@ export const fuzzCommand: Command = async (args) => {
   }
 };
 
-async function search(command: FuzzCommand, signal: AbortSignal): Promise<FuzzResult> {
+/** Returns the saved findings to replay, and says which others are skipped. */
+function loadSaved({ test, savesFindings }: FuzzCommand): readonly LoadedFinding[] {
+  const directory = directoryFor(test.spec);
+  if (!savesFindings || !existsSync(directory)) return [];
+  return loadFindings(directory, test.spec).filter((finding) => {
+    const name = excludingOption(finding, test);
+    if (name !== undefined) note(`Skipped ${finding.path}: it does not match --${name}`);
+    return name === undefined;
+  });
+}
+
+async function search(
+  command: FuzzCommand,
+  saved: readonly LoadedFinding[],
+  signal: AbortSignal,
+): Promise<FuzzResult> {
   const { space, output, isRealTime, jobs } = command;
   await using pool = await openPool(space.base, {
     isRealTime,
@@ -77,8 +108,13 @@ async function search(command: FuzzCommand, signal: AbortSignal): Promise<FuzzRe
     onFallback: note,
     onWarning: (text) => note(`eddy fuzz: ${text}`),
   });
-  (output.isJson ? stderr : stdout).print(`Seed ${space.base.seed}`);
-  return await fuzz(command, pool, signal, {
+  const out = output.isJson ? stderr : stdout;
+  out.print(`Seed ${space.base.seed}`);
+  const observer: FuzzObserver = {
+    onReplay(replay) {
+      redraw("");
+      out.print(describeReplay(replay));
+    },
     onTrial(...trial) {
       if (output.isVerbose) note(describeTrial(...trial));
     },
@@ -87,20 +123,28 @@ async function search(command: FuzzCommand, signal: AbortSignal): Promise<FuzzRe
       redraw("");
       reportFailure("fuzz", error);
     },
-  });
+  };
+  return await fuzz(command, pool, signal, observer, saved);
 }
 
-/**
- * Saves a run in the store and returns the run's directory. If saving fails, prints the error and
- * returns undefined, so that the search's finding can still be reported.
- */
-function store(trial: Trial, options: StoreOptions): string | undefined {
-  try {
-    return storeTrial(trial, options);
-  } catch (error) {
-    reportFailure("fuzz", error);
-    return undefined;
-  }
+/** Saves and stores the finding, if there is one. */
+function keep(
+  { conclusion, replays }: FuzzResult,
+  { test, space, output, savesFindings }: FuzzCommand,
+  saved: readonly LoadedFinding[],
+): Kept | undefined {
+  if (conclusion === undefined) return undefined;
+  const replayed = saved.find((_, index) => replays[index]?.conclusion === conclusion);
+  const finding = replayed ?? {
+    ...reproductionOf(conclusion, space.base),
+    foundWith: describeTest(test),
+  };
+  return keepFinding(finding, conclusion.trial, {
+    test: test.spec,
+    store: output.store,
+    directory: savesFindings ? directoryFor(test.spec) : undefined,
+    onError: (error) => reportFailure("fuzz", error),
+  });
 }
 
 /** Clears the status line, then prints a line on stderr. */

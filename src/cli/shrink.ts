@@ -5,22 +5,33 @@ import { join, relative, resolve } from "node:path";
 import { toExperiment } from "../play/experiment.ts";
 import { formatFragment } from "../play/url-fragment.ts";
 import { shellQuote } from "../harness/history/text.ts";
+import { isReplayable, reproduceShrunk } from "../harness/fuzz/reproduce.ts";
 import { openPool } from "../harness/pool/pool.ts";
 import { failuresIn } from "../harness/shrink/failure.ts";
 import { shrink, type FailedRun, type NotShrunk, type Shrunk } from "../harness/shrink/shrink.ts";
-import { type RunSpec } from "../harness/spec.ts";
+import { withClock, type RunSpec } from "../harness/spec.ts";
 import { checkFile } from "../harness/store/check.ts";
 import { HISTORY_FORMATS, type HistoryFormat } from "../harness/store/run-writer.ts";
-import { makeCommand, type Command } from "./command.ts";
+import { makeCommand, reportFailure, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { number, oneOf, UsageError } from "./option-values.ts";
-import { formatOptions, defineOption, enable, fieldSetter, type Option } from "./options.ts";
+import {
+  formatOptions,
+  defineOption,
+  disable,
+  enable,
+  fieldSetter,
+  type Option,
+} from "./options.ts";
 import { playArgGroups } from "./play/arguments.ts";
 import { formatCommandLine } from "./self.ts";
 import { storeTrial } from "./run/store.ts";
+import { directoryFor } from "./saved/files.ts";
+import { keepFinding, type Kept } from "./saved/keep.ts";
+import { describeTest } from "./saved/select.ts";
 import { stdout, redraw, printErr, printOut } from "./terminal.ts";
 import { parseTestArgs } from "./spec/parse.ts";
-import { HISTORY_HELP } from "./spec/options.ts";
+import { HISTORY_HELP, NO_SAVE_HELP } from "./spec/options.ts";
 import { formatTestCommand } from "./spec/repeat.ts";
 import { DEFAULT_STORE, type StoreOptions } from "./spec/settings.ts";
 import { wrap } from "./text.ts";
@@ -28,6 +39,7 @@ import { wrap } from "./text.ts";
 interface ShrinkSettings {
   seconds?: number;
   isRealTime?: boolean;
+  savesFinding?: boolean;
   historyFormat?: HistoryFormat;
 }
 
@@ -40,6 +52,7 @@ const OPTIONS: readonly Option<ShrinkSettings>[] = [
     set("seconds", number(1, Infinity, "seconds")),
   ),
   defineOption("--real-time", "do not use virtual time", set("isRealTime", enable)),
+  defineOption("--no-save", NO_SAVE_HELP, set("savesFinding", disable)),
   defineOption("--history FORMAT", HISTORY_HELP, {
     ...set("historyFormat", oneOf(HISTORY_FORMATS)),
     default: "as in the original run",
@@ -50,9 +63,9 @@ const HELP = `usage: eddy shrink [options] [DIR]
 
 Reduces a failed eddy test run to a minimal run that fails in the same way, with
 as few operations, faults and nodes as possible. DIR defaults to the latest run.
-Prints the steps of the minimal run, the messages that those steps caused, and a
-command that reproduces the failure. Ctrl+C stops the search and reports the
-smallest failing run found so far.
+Prints the steps of the minimal run and the messages that those steps caused, and
+saves it in eddy-regressions/ for eddy test --replay. Ctrl+C stops the search and
+reports the smallest failing run found so far.
 
 ${formatOptions(OPTIONS, 20)}
 
@@ -106,13 +119,14 @@ async function shrinkStoredRun(
     printOut(wrap(result.text));
     return signal.reason ?? ExitCode.unknown;
   }
-  const { title, summary, paragraphs, trial } = result;
+  const { title, summary, paragraphs } = result;
   printOut(stdout.paint("failure", wrap(`Invalid: ${title} (${summary})`)));
   printOut(`\n${paragraphs.map(wrap).join("\n\n")}`);
-  const { historyFormat = output.store.historyFormat } = settings;
+  const { historyFormat = output.store.historyFormat, savesFinding = true } = settings;
   const store = { ...output.store, historyFormat };
-  printFollowUps(result, store, storeTrial(trial, store), originalCwd);
-  return signal.reason ?? ExitCode.valid;
+  const kept = keep(result, spec, store, savesFinding);
+  printFollowUps(result, kept, originalCwd);
+  return signal.reason ?? (kept.runPath === undefined ? ExitCode.failed : ExitCode.valid);
 }
 
 async function search(
@@ -121,7 +135,29 @@ async function search(
   signal: AbortSignal,
 ): Promise<Shrunk | NotShrunk> {
   await using pool = await openPool(run.spec, { isRealTime, onFallback: note, onWarning: note });
-  return await shrink(run, { pool, seconds, signal, progress: redraw, onFallback: note });
+  return await shrink(run, { pool, seconds, signal, progress, onFallback: note });
+}
+
+/** `test` is the run that was shrunk. */
+function keep(shrunk: Shrunk, test: RunSpec, store: StoreOptions, savesFinding: boolean): Kept {
+  const { trial, failure } = shrunk;
+  if (!isReplayable(trial, failure, test)) {
+    note("the run is not saved, because a replay would put this failure down to slowness");
+    const reproduce = formatTestCommand(trial, store);
+    return { savedPath: undefined, runPath: storeTrial(trial, store), reproduce };
+  }
+  const foundWith = describeTest({ spec: test, values: new Map() });
+  return keepFinding({ ...reproduceShrunk(shrunk, test), foundWith }, trial, {
+    // Without --virtual, the replay uses the clock of the shrunk run.
+    test: withClock(test, "real"),
+    store,
+    directory: savesFinding ? directoryFor(test) : undefined,
+    onError: (error) => reportFailure("shrink", error),
+  });
+}
+
+function progress(text: string): void {
+  redraw(`Shrinking: ${text}`);
 }
 
 function note(line: string): void {
@@ -134,24 +170,25 @@ const NOTHING_TO_SHRINK =
   "availability goal.";
 
 /**
- * Prints how to reproduce and inspect the minimal run. The paths of the report and the diagram are
- * relative to `originalCwd` if the files are inside that directory, and absolute otherwise.
+ * Prints how to reproduce and inspect the minimal run. The paths of files are relative to
+ * `originalCwd` if the files are inside that directory, and absolute otherwise.
  */
-function printFollowUps(
-  shrunk: Shrunk,
-  store: StoreOptions,
-  runDirectory: string,
-  originalCwd: string,
-): void {
-  const { reproduction, needsRealTime } = shrunk;
-  const { spec } = reproduction;
+function printFollowUps({ trial, needsRealTime }: Shrunk, kept: Kept, originalCwd: string): void {
+  const { spec } = trial;
   const cwd = process.cwd();
   const cdPrefix = cwd === originalCwd ? "" : `cd ${shellQuote(cwd)} && `;
-  const relativePath = relative(originalCwd, resolve(runDirectory));
-  const path = relativePath.startsWith("..") ? resolve(runDirectory) : relativePath;
-  printOut(`\nReproduce: ${cdPrefix}${formatTestCommand(reproduction, store)}`);
-  printOut(`Report:    ${join(path, "report.html")}`);
-  printOut(`Diagram:   ${join(path, "messages.svg")}`);
+  const show = (path: string): string => {
+    const relativePath = relative(originalCwd, resolve(path));
+    return relativePath.startsWith("..") ? resolve(path) : relativePath;
+  };
+  const { savedPath, runPath, reproduce } = kept;
+  printOut("");
+  if (savedPath !== undefined) printOut(`Saved:     ${show(savedPath)}`);
+  printOut(`Reproduce: ${cdPrefix}${reproduce}`);
+  if (runPath !== undefined) {
+    printOut(`Report:    ${show(join(runPath, "report.html"))}`);
+    printOut(`Diagram:   ${show(join(runPath, "messages.svg"))}`);
+  }
   const playArgs =
     spec.node.kind === "built-in" ? playLinkArgs(spec) : playArgGroups(spec, needsRealTime).flat();
   if (playArgs.length === 0) return;

@@ -9,9 +9,9 @@ import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { LIBRARY } from "./library.ts";
 import { formatOptions } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
-import { parseTestArgs } from "./spec/parse.ts";
+import { buildTestCommand, readCommandLine } from "./spec/parse.ts";
 import { rejectUnservedWorkload } from "./spec/examples.ts";
-import { COMMON_OPTIONS, SECTIONS } from "./spec/options.ts";
+import { COMMON_OPTIONS, REPLAY_OPTION, SECTIONS } from "./spec/options.ts";
 import { runNthTest } from "./run/one-test.ts";
 import { formatTable } from "./text.ts";
 
@@ -33,13 +33,14 @@ const HELP = `usage: eddy test [options] [-- node arguments]
   eddy test --challenge 3b --bin ./my-node
   eddy test --command 'python3 node.py' --node-count 5 --nemesis partition
   eddy test --virtual --time-limit 20 --seed 7 -- --strategy relay
+  eddy test --replay eddy-regressions/4 --bin ./my-node
 
 Runs a Maelstrom test: drives a cluster of nodes with a workload over a faulty
 network, checks the history, prints the verdict and saves the results in store/.
 Nodes run as processes in real time. With --virtual, they run deterministically
 in virtual time instead.
 
-${formatOptions(COMMON_OPTIONS)}
+${formatOptions([...COMMON_OPTIONS, REPLAY_OPTION])}
 
 ${SECTIONS.map(([title, options]) => `${title}:\n${formatOptions(options)}\n`).join("\n")}
 --challenge presets (explicit options override them):
@@ -55,11 +56,16 @@ exit codes: 0 valid, 1 invalid, 2 unknown,
 /** Runs `--test-count` tests in sequence, stopping at the first that does not pass. */
 export const testCommand: Command = async (args) => {
   try {
-    const command = parseTestArgs(args);
-    if (command === undefined) {
+    const line = readCommandLine("test", args, [REPLAY_OPTION]);
+    if (line === undefined) {
       printOut(HELP);
       return ExitCode.valid;
     }
+    const replayPath = line.values.get("replay")?.at(-1);
+    if (replayPath !== undefined) {
+      return await (await import("./saved/replay.ts")).replayCommand(replayPath, line);
+    }
+    const command = buildTestCommand(line);
     rejectUnservedWorkload(command.spec);
     const backend = await openBackend(command.spec, { library: LIBRARY, onWarning: note });
     command.notes.forEach(note);

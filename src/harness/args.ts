@@ -55,6 +55,8 @@ const FORMATTERS: { readonly [Name in Field]: (value: RunSpec[Name], spec: RunSp
     seed: valueOf("--seed"),
   };
 
+export const FIELDS = Object.keys(FORMATTERS) as readonly Field[];
+
 /**
  * Returns the arguments that `eddy test` parses to `spec`. A field that has its default value is
  * omitted, unless `alwaysGiven` lists it. The seed is listed because its default is random.
@@ -79,7 +81,7 @@ export function toArgGroups(
     const isDefault = given.join() === FORMATTERS[field](defaults[field], spec).join();
     return isDefault && !alwaysGiven.includes(field) ? [] : given;
   };
-  const options = (Object.keys(FORMATTERS) as Field[]).map(format);
+  const options = FIELDS.map(format);
   const nodeArgs = node.kind === "built-in" ? builtInNodeArgs(node) : node.args;
   return [...options, nodeArgs.length > 0 ? ["--", ...nodeArgs] : []].filter(
     (argument) => argument.length > 0,

@@ -11,11 +11,11 @@ const directory = emptyDirectory();
 
 const COUNTER = join(import.meta.dir, "fuzz/counter.ts");
 
-async function fuzzCounter(bug: string, runCount: number) {
+async function fuzzCounter(bug: string, runCount: number, ...options: readonly string[]) {
   const args = ["--challenge", "4", "--bin", COUNTER, "--seed", "1", "--test-count", `${runCount}`];
   const { exitCode, stdout, stderr } = await runEddy(
     "",
-    ["fuzz", ...args, "--jobs", "1", "--json", "--", bug],
+    ["fuzz", ...args, ...options, "--jobs", "1", "--json", "--", bug],
     { cwd: directory },
   );
   return { exitCode, text: stderr, ...JSON.parse(stdout) };
@@ -30,6 +30,39 @@ test("finds a lost update, shrinks the run, and stores only the shrunk run", asy
   expect(runs).toHaveLength(1);
   expect(existsSync(join(directory, finding.store, "report.html"))).toBe(true);
   expect(Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).exitCode).toBe(1);
+});
+
+test("saves a finding, and replays it before each later search", async () => {
+  const { finding } = await fuzzCounter("lost-update", 30);
+  const { saved } = finding;
+  expect(saved).toMatch(/^eddy-regressions\/4\/lost-update-[\da-f]{6}\.txt$/u);
+  expect(finding.reproduce).toEndWith(` test --replay ${saved} --bin ${COUNTER} -- lost-update`);
+  const text = readFileSync(join(directory, saved), "utf8");
+  expect(readFileSync(join(directory, finding.store, "finding.txt"), "utf8")).toBe(text);
+
+  expect(await fuzzCounter("lost-update", 1)).toMatchObject({
+    exitCode: 1,
+    fuzz: { "run-count": 0 },
+    finding: { title: "lost update", saved },
+    replays: [{ file: saved, "valid?": false }],
+  });
+  expect(readdirSync(join(directory, "eddy-regressions/4"))).toHaveLength(1);
+  expect(await fuzzCounter("none", 2)).toMatchObject({
+    exitCode: 0,
+    fuzz: { "run-count": 2 },
+    replays: [{ file: saved, "valid?": true }],
+  });
+  expect((await fuzzCounter("none", 1, "--no-save")).replays).toEqual([]);
+});
+
+test.each([
+  ["with --no-save", ["--no-save"]],
+  ["if saving fails", []],
+])("%s, the Reproduce command names the stored run's copy", async (_, options) => {
+  await Bun.write(join(directory, "eddy-regressions"), "not a directory");
+  const { exitCode, finding } = await fuzzCounter("lost-update", 30, ...options);
+  expect([exitCode, finding.saved]).toEqual([1, null]);
+  expect(finding.reproduce).toContain(` --replay ${finding.store}/finding.txt `);
 });
 
 test("reports slow convergence only if the whole search finds no worse failure", async () => {
@@ -96,7 +129,14 @@ test("exits with 3 if a node crashes, and reports the crash even if the run cann
   const file = join(directory, "file");
   await Bun.write(file, "");
   const args = ["--challenge", "1", "--command", "exit 7;", "--real-time", "--test-count", "1"];
-  const { exitCode, output } = await runCommand("fuzz", ...args, "--json", "--store", file);
+  const { exitCode, output } = await runCommand(
+    "fuzz",
+    ...args,
+    "--json",
+    "--store",
+    file,
+    "--no-save",
+  );
   expect(exitCode).toBe(3);
   expect(JSON.parse(output)).toMatchObject({ finding: { kind: "crash", store: null } });
 });

@@ -15,7 +15,7 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   const TMPDIR = `${directory}/tmp`;
   mkdirSync(TMPDIR);
   const args = ["--virtual", ...LOAD, ...PARTITIONS, "--store", store, "--", "--strategy", "relay"];
-  const tested = await runEddy("", ["test", ...args]);
+  const tested = await runEddy("", ["test", ...args], { cwd: directory });
   expect(tested.stdout).toMatch(/^Shrink: +.*eddy shrink \S+$/mu);
 
   const { exitCode, stdout } = await runEddy("", ["shrink", store], { env: { TMPDIR } });
@@ -36,6 +36,9 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   expect(checked.exitCode).toBe(1);
   expect(checked.stdout).toContain("1 value lost");
 
+  expect(stdout).toMatch(
+    /^Saved: +\S+\/eddy-regressions\/broadcast-partition\/lost-value-\w+\.txt$/mu,
+  );
   const [, command = ""] = /^Reproduce: (.*)$/mu.exec(stdout) ?? [];
   expect(Bun.spawnSync(["sh", "-c", command]).exitCode).toBe(1);
   expect(Bun.spawnSync(["sh", "-c", command.replace(/relay$/u, "retry")]).exitCode).toBe(0);
@@ -51,7 +54,9 @@ test("suggests a larger --time if the search runs out of time, and exits on SIGT
   expect(stdout.replaceAll("\n", " ")).toMatch(
     /^No smaller run failed in the same way \(.*\)\. Use --time 5 for a longer search\. $/u,
   );
-  const child = Bun.spawn([executable(), "shrink", "--real-time", store], { stdout: "ignore" });
+  const child = Bun.spawn([executable(), "shrink", "--real-time", "--no-save", store], {
+    stdout: "ignore",
+  });
   await Bun.sleep(700);
   child.kill("SIGTERM");
   expect(await child.exited).toBe(143);

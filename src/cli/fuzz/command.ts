@@ -11,6 +11,8 @@ import {
   type Option,
   type OptionValues,
 } from "../options.ts";
+import { type GivenTest } from "../saved/select.ts";
+import { NO_SAVE_HELP } from "../spec/options.ts";
 import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../spec/parse.ts";
 import { type TestCommand } from "../spec/settings.ts";
 
@@ -19,10 +21,14 @@ interface FuzzSettings {
   jobs: number | undefined;
   isRealTime: boolean;
   injectsFaults: boolean;
+  savesFindings: boolean;
 }
 
 export interface FuzzCommand extends FuzzOptions, Pick<TestCommand, "output" | "notes"> {
   readonly isRealTime: boolean;
+  readonly savesFindings: boolean;
+  /** The user's test, before the search adapts it. */
+  readonly test: GivenTest;
 }
 
 const DEFAULTS: FuzzSettings = {
@@ -30,6 +36,7 @@ const DEFAULTS: FuzzSettings = {
   jobs: undefined,
   isRealTime: false,
   injectsFaults: true,
+  savesFindings: true,
 };
 
 /**
@@ -56,6 +63,11 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
     "inject no faults. By default, challenges 3d and 3e are also fuzzed with partitions, which " +
       "a solution must tolerate",
     set("injectsFaults", disable),
+  ),
+  defineOption(
+    "--no-save",
+    `${NO_SAVE_HELP}, and do not replay those saved there`,
+    set("savesFindings", disable),
   ),
 ];
 
@@ -108,11 +120,12 @@ export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined 
     throw new UsageError("--no-faults contradicts --nemesis; use only one");
   }
   const ignored = IGNORED_OPTIONS.filter((name) => values.has(name)).map(
-    (name) => `--${name} has no effect here; add it to the command that reproduces a finding`,
+    (name) => `--${name} has no effect here; add it to the command in the report of a finding`,
   );
   const space = makeSearchSpace(spec, fixedDimensions(values));
   return {
     ...settings,
+    test: { spec, values },
     output,
     notes: [...notes, ...ignored],
     space: settings.injectsFaults

@@ -1,58 +1,68 @@
-/** Presents the finding of `eddy fuzz` as text and as JSON. */
+/** Presents the finding of a search or a replay as text and as JSON. */
 
 import { join } from "node:path";
 import { type Conclusion } from "../../harness/fuzz/conclude.ts";
 import { countOperations } from "../../harness/fuzz/coverage.ts";
-import { reproducesOriginal, reproductionOf } from "../../harness/fuzz/reproduce.ts";
+import { type ReplayConclusion } from "../../harness/fuzz/replay.ts";
+import { reproducesOriginal } from "../../harness/fuzz/reproduce.ts";
+import { type SearchSpace } from "../../harness/fuzz/space.ts";
 import { formatList, toSentence } from "../../harness/history/text.ts";
 import { REPLAY_TEXTS } from "../../harness/shrink/shrink.ts";
-import { formatTestCommand } from "../spec/repeat.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
-import { type FuzzCommand } from "./command.ts";
+
+interface Context {
+  readonly space: Pick<SearchSpace, "base" | "challenge">;
+}
 
 /** `path` is the directory of the stored run, unless storing failed. */
 export function printFinding(
   out: Stream,
   conclusion: Conclusion,
-  command: FuzzCommand,
+  context: Context,
   path: string | undefined,
 ): void {
   const tone = conclusion.finding.status === "slow" ? "warning" : "failure";
   out.print(out.paint(tone, wrap(headline(conclusion))));
-  for (const paragraph of explain(conclusion, command)) out.print(`\n${wrap(paragraph)}`);
-  out.print(`\nReproduce: ${reproduceCommand(conclusion, command)}`);
+  for (const paragraph of explain(conclusion, context)) out.print(`\n${wrap(paragraph)}`);
+  out.print("");
   if (path !== undefined) out.print(`Report: ${join(path, "report.html")}`);
 }
 
-function headline({ finding, shrunk }: Conclusion): string {
-  const { status, failure, runNumber } = finding;
-  const details = shrunk === undefined ? `run ${runNumber}` : `run ${runNumber}, ${shrunk.summary}`;
-  if (status === "slow") return `Unknown: slow convergence (${details})`;
-  const verdict = failure.kind === "crash" ? "Failed" : "Invalid";
-  return `${verdict}: ${shrunk?.title ?? failure.title} (${details})`;
+function isReplay(conclusion: Conclusion): conclusion is ReplayConclusion {
+  return "saved" in conclusion;
 }
 
-function explain(conclusion: Conclusion, { space }: FuzzCommand): readonly string[] {
+function titleOf(conclusion: Conclusion): string {
+  if (isReplay(conclusion)) return conclusion.title;
+  return conclusion.shrunk?.title ?? conclusion.finding.failure.title;
+}
+
+function headline(conclusion: Conclusion): string {
+  const { finding, shrunk } = conclusion;
+  const { status, failure, runNumber } = finding;
+  const run = isReplay(conclusion) ? `run ${runNumber} of the replay` : `run ${runNumber}`;
+  const details = shrunk === undefined ? run : `${run}, ${shrunk.summary}`;
+  if (status === "slow") return `Unknown: slow convergence (${details})`;
+  const verdict = failure.kind === "crash" ? "Failed" : "Invalid";
+  return `${verdict}: ${titleOf(conclusion)} (${details})`;
+}
+
+function explain(conclusion: Conclusion, { space }: Context): readonly string[] {
   const { finding, shrunk, trial, conditions, realTime } = conclusion;
   const { failure, status, spec, runNumber, curedAfterSeconds } = finding;
-  const paragraphs = [
-    ...(shrunk?.paragraphs ?? [
-      toSentence(failure.text, spec.nodes),
-      "No smaller failing run was found in the time available.",
-    ]),
-  ];
+  const paragraphs = [...describeFailure(conclusion)];
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REPLAY_TEXTS[realTime]);
   if (shrunk === undefined && status === "seen-once") {
     paragraphs.push("The failure was seen only once, so it may be a rare race.");
   }
-  if (reproducesOriginal(conclusion)) {
-    paragraphs.push(`The command below repeats run ${runNumber} instead, which failed every time.`);
+  if (reproducesOriginal(conclusion, space.base)) {
+    paragraphs.push(`The command below replays run ${runNumber} instead, which is more reliable.`);
   }
   if (status === "slow") {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
-        `${spec.recoverySeconds} s, but had after ${curedAfterSeconds} s. The search confirmed no other failure.`,
+        `${spec.recoverySeconds} s, but had after ${curedAfterSeconds} s. No other failure was confirmed.`,
     );
   }
   if (
@@ -80,31 +90,41 @@ function explain(conclusion: Conclusion, { space }: FuzzCommand): readonly strin
   return paragraphs;
 }
 
-function reproduceCommand(conclusion: Conclusion, { output }: FuzzCommand): string {
-  return formatTestCommand(reproductionOf(conclusion), output.store);
+function describeFailure(conclusion: Conclusion): readonly string[] {
+  if (isReplay(conclusion)) {
+    const { paragraphs, isExpected, saved } = conclusion;
+    if (isExpected) return paragraphs;
+    return [...paragraphs, `The file records a different failure: ${saved.failure.title}.`];
+  }
+  const { failure, spec } = conclusion.finding;
+  return (
+    conclusion.shrunk?.paragraphs ?? [
+      toSentence(failure.text, spec.nodes),
+      "No smaller failing run was found in the time available.",
+    ]
+  );
 }
 
 export function findingToJson(
   conclusion: Conclusion,
-  command: FuzzCommand,
+  context: Context,
   path: string | undefined,
 ): object {
   const { finding, shrunk, trial, conditions, realTime } = conclusion;
-  const { kind, type, title, text } = shrunk?.failure ?? finding.failure;
+  const { kind, type, text } = shrunk?.failure ?? finding.failure;
   return {
     status: finding.status,
     kind,
     type: type ?? null,
-    title: shrunk?.title ?? title,
+    title: titleOf(conclusion),
     text,
-    explanation: explain(conclusion, command).join("\n\n"),
+    explanation: explain(conclusion, context).join("\n\n"),
     run: finding.runNumber,
     clock: trial.spec.clock,
     "real-time": realTime ?? null,
     "original-operation-count": countOperations(finding.trial),
     "operation-count": countOperations(trial),
     "ruled-out-by": conditions.map(({ args }) => args),
-    reproduce: reproduceCommand(conclusion, command),
     store: path ?? null,
   };
 }

@@ -99,13 +99,13 @@ export class Jobs {
     if (run === undefined) throw new Error("This run is too old to shrink. Run it again first.");
     await this.#builder.finished();
     await using pool = await openPool(run.spec, { isRealTime: clock === "real" });
-    const progress = (status: string): void => sendUpdate({ status });
+    const progress = (text: string): void => sendUpdate({ status: `Shrinking: ${text}` });
     const found = await shrink(run, { pool, seconds: SHRINK_SECONDS, signal, progress });
     if (!("plan" in found)) {
       return sendUpdate({ problem: found.reason === "out-of-time" ? OUT_OF_TIME : found.text });
     }
-    const shrunkFragment = toFragment(found.reproduction.spec);
-    this.#shrunkTests.set(shrunkFragment, found.reproduction.spec);
+    const shrunkFragment = toFragment(found.trial.spec);
+    this.#shrunkTests.set(shrunkFragment, found.trial.spec);
     sendUpdate({
       shrunk: {
         fragment: shrunkFragment,

@@ -116,6 +116,15 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   }),
 ];
 
+/** Only `eddy test` has this option. */
+export const REPLAY_OPTION: Option<Draft> = defineOption(
+  "--replay FILE|DIR",
+  "replay findings that eddy fuzz or eddy shrink saved, and judge them as eddy fuzz does. Each " +
+    "file describes its run, so specify only the node. --test-count sets the number of runs",
+);
+
+export const NO_SAVE_HELP = "do not save the finding in eddy-regressions/";
+
 /**
  * The options that give the names or the number of nodes have no `set` function. Instead,
  * command.ts reads these options first, because several other options depend on the list of nodes.

@@ -20,7 +20,7 @@ import {
   type Option,
   type OptionValues,
 } from "../options.ts";
-import { boundedCount, MAX_SEED, OPTIONS, OUTPUT } from "./options.ts";
+import { boundedCount, MAX_SEED, OPTIONS, OUTPUT, REPLAY_OPTION } from "./options.ts";
 import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft, type TestCommand } from "./settings.ts";
 import { moveStrayWords } from "./stray-words.ts";
 
@@ -33,7 +33,7 @@ export interface CommandLine {
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
-  const line = readCommandLine("test", args);
+  const line = readCommandLine("test", args, [REPLAY_OPTION]);
   return line && buildTestCommand(line);
 }
 

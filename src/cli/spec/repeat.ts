@@ -1,31 +1,37 @@
-/** Builds the `eddy test` command that repeats a run or reproduces a failure. */
+/** Builds the `eddy test` command that repeats a run or replays a saved finding. */
 
 import { option, toArgs } from "../../harness/args.ts";
-import { type RunSpec } from "../../harness/spec.ts";
+import { DEFAULT_SPEC, type RunSpec } from "../../harness/spec.ts";
 import { formatCommandLine } from "../self.ts";
 import { DEFAULT_STORE, type StoreOptions } from "./settings.ts";
 
-interface Tests {
+interface Test {
   readonly spec: RunSpec;
-  readonly testCount?: number;
 }
 
 /** The arguments start with "test". `flags` are further options, such as `--json`. */
 export function testCommandArgs(
-  { spec, testCount = 1 }: Tests,
-  { directory, historyFormat }: StoreOptions,
+  { spec }: Test,
+  store: StoreOptions,
   flags: readonly string[] = [],
 ): readonly string[] {
-  return [
-    "test",
-    ...(testCount > 1 ? ["--test-count", `${testCount}`] : []),
-    ...flags,
-    ...(directory === DEFAULT_STORE.directory ? [] : option("--store", directory)),
-    ...(historyFormat === DEFAULT_STORE.historyFormat ? [] : ["--history", historyFormat]),
-    ...toArgs(spec),
-  ];
+  return ["test", ...flags, ...storeArgs(store), ...toArgs(spec)];
 }
 
-export function formatTestCommand(tests: Tests, store: StoreOptions): string {
-  return formatCommandLine(testCommandArgs(tests, store));
+export function formatTestCommand(test: Test, store: StoreOptions): string {
+  return formatCommandLine(testCommandArgs(test, store));
+}
+
+/** The command takes from `test` only what a saved finding leaves out, and `--virtual`. */
+export function formatReplayCommand(path: string, test: RunSpec, store: StoreOptions): string {
+  const { node, clock, initTimeoutSeconds } = test;
+  const nodeArgs = toArgs({ ...DEFAULT_SPEC, node, clock, initTimeoutSeconds }, []);
+  return formatCommandLine(["test", ...option("--replay", path), ...storeArgs(store), ...nodeArgs]);
+}
+
+function storeArgs({ directory, historyFormat }: StoreOptions): readonly string[] {
+  return [
+    ...(directory === DEFAULT_STORE.directory ? [] : option("--store", directory)),
+    ...(historyFormat === DEFAULT_STORE.historyFormat ? [] : ["--history", historyFormat]),
+  ];
 }

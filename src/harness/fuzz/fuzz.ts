@@ -2,7 +2,10 @@
 
 import { pluralize } from "../history/text.ts";
 import { type Pool } from "../pool/pool.ts";
+import { abortAfter } from "../shrink/deadline.ts";
 import { conclude, withoutShrinking, type Conclusion } from "./conclude.ts";
+import { type RerunContext } from "./confirm.ts";
+import { replayFinding, type Replay, type SavedFinding } from "./replay.ts";
 import {
   FOLLOW_UP_MS,
   Search,
@@ -15,37 +18,59 @@ import { type FuzzOptions } from "./space.ts";
 export interface FuzzObserver extends SearchObserver {
   /** Receives a status line several times a second. */
   onStatus?(text: string): void;
+  onReplay?(replay: Replay): void;
   /** Called if the harness fails while shrinking. The finding is then reported unshrunk. */
   onShrinkError?(error: unknown): void;
 }
 
 export interface FuzzResult extends SearchResult {
   readonly searchMs: number;
-  /** The finding, after shrinking. */
+  /** The finding, after shrinking. It is a `ReplayConclusion` if a saved finding failed. */
   readonly conclusion: Conclusion | undefined;
+  readonly replays: readonly Replay[];
 }
 
 const STATUS_INTERVAL_MS = 200;
 
-/** If `signal` aborts, resolves with what has been found so far. */
+/** The search gets this long even if the replays have spent the time budget. */
+const MIN_SEARCH_SECONDS = 1;
+
+/**
+ * Replays the `saved` findings, and searches for a new one unless a replay fails. The replays share
+ * the search's time budget. If `interrupt` aborts, resolves with what has been found so far.
+ */
 export async function fuzz(
   options: FuzzOptions,
   pool: Pool,
-  signal: AbortSignal,
+  interrupt: AbortSignal,
   observer: FuzzObserver = {},
+  saved: readonly SavedFinding[] = [],
 ): Promise<FuzzResult> {
   const startMs = performance.now();
-  const search = new Search(options, pool, observer);
-  const timer = setInterval(() => {
-    observer.onStatus?.(describeProgress(options, search, performance.now() - startMs));
-  }, STATUS_INTERVAL_MS);
-  await search.run(signal).finally(() => clearInterval(timer));
-  const searchMs = performance.now() - startMs;
-  const result = { ...search.result(), searchMs };
+  const elapsedMs = (): number => performance.now() - startMs;
+  const totalMs = options.seconds * 1000 + FOLLOW_UP_MS - WIND_DOWN_MS;
+  const signal = abortAfter(totalMs, interrupt);
+  const replays = await replayAll(saved, { options, pool, signal }, observer);
+  const regression = replays.find(isRegression)?.conclusion;
+  const replayMs = elapsedMs();
+  const seconds = Math.max(MIN_SEARCH_SECONDS, options.seconds - replayMs / 1000);
+  const search = new Search({ ...options, seconds }, pool, observer);
+  if (regression === undefined) {
+    const timer = setInterval(() => {
+      observer.onStatus?.(describeProgress(options, search, elapsedMs()));
+    }, STATUS_INTERVAL_MS);
+    await search.run(signal).finally(() => clearInterval(timer));
+  }
+  const searched = search.result();
+  const undecided = searched.undecided ?? replays.find((replay) => replay.undecided)?.undecided;
+  const result = { ...searched, undecided, replays, searchMs: elapsedMs() - replayMs };
   const { finding } = result;
-  if (finding === undefined) return { ...result, conclusion: undefined };
-  const overrunMs = Math.max(0, searchMs - options.seconds * 1000);
-  const shrinkSeconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
+  // Saved slow convergence is reported unless the search has found something worse.
+  const replayed = regression ?? replays.find((replay) => replay.conclusion)?.conclusion;
+  if (finding === undefined || (finding.status === "slow" && replayed !== undefined)) {
+    return { ...result, finding: replayed?.finding, conclusion: replayed };
+  }
+  const shrinkSeconds = Math.min(FOLLOW_UP_MS - WIND_DOWN_MS, totalMs - elapsedMs()) / 1000;
   const conclusion = await conclude(finding, { options, pool, signal }, shrinkSeconds, (text) => {
     observer.onStatus?.(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
   }).catch((error: unknown) => {
@@ -53,6 +78,31 @@ export async function fuzz(
     return withoutShrinking(finding);
   });
   return { ...result, conclusion };
+}
+
+/**
+ * Stops at the first regression. A replay that starts within the time budget may finish after it,
+ * as a confirmation may. Any later one is reported as unfinished.
+ */
+async function replayAll(
+  saved: readonly SavedFinding[],
+  { options: { seconds, jobs }, pool, signal }: RerunContext,
+  observer: FuzzObserver,
+): Promise<readonly Replay[]> {
+  const budget = abortAfter(seconds * 1000, signal);
+  const replays: Replay[] = [];
+  for (const finding of saved) {
+    observer.onStatus?.(`Replaying ${finding.path}`);
+    const replay = await replayFinding(finding, pool, budget.aborted ? budget : signal, { jobs });
+    replays.push(replay);
+    observer.onReplay?.(replay);
+    if (isRegression(replay)) break;
+  }
+  return replays;
+}
+
+function isRegression({ finding }: Replay): boolean {
+  return finding !== undefined && finding.status !== "slow";
 }
 
 function describeProgress({ seconds }: FuzzOptions, search: Search, elapsedMs: number): string {

@@ -1,26 +1,93 @@
-import { hasPassed } from "../execute.ts";
-import { reproduce, type Reproduction } from "../shrink/reproduce.ts";
-import { type Conclusion } from "./conclude.ts";
+/** Chooses the run that reproduces a finding, and how often a replay must repeat it. */
 
-/** Returns the test that reproduces the finding. */
-export function reproductionOf(conclusion: Conclusion): Reproduction {
-  const { finding, shrunk } = conclusion;
-  if (shrunk !== undefined && !reproducesOriginal(conclusion)) return shrunk.reproduction;
-  return reproduce(finding.trial, finding.failure);
+import { type Trial } from "../pool/pool.ts";
+import { isSameFailure } from "../shrink/failure.ts";
+import { hasFinalPhase } from "../shrink/plan.ts";
+import { type Shrunk } from "../shrink/shrink.ts";
+import { type RunSpec } from "../spec.ts";
+import { type Failure } from "../workloads/failure.ts";
+import { type Conclusion } from "./conclude.ts";
+import { isSelfEvident, suspectsIn } from "./suspects.ts";
+
+/** A run that should fail while a bug is present, and pass once the bug is fixed. */
+export interface Reproduction {
+  readonly spec: RunSpec;
+  /** The user's own test, which `suspectsIn` compares the run with. */
+  readonly base: RunSpec;
+  /** The failure that the run showed. */
+  readonly failure: Pick<Failure, "kind" | "type" | "title">;
+  /** A replay passes only after this many runs. */
+  readonly runCount: number;
 }
 
+type Reruns = Pick<Shrunk, "rerunCount" | "failedCount">;
+
+/** The highest acceptable probability that a replay passes although the bug is still present. */
+const MAX_MISS_PROBABILITY = 0.02;
+
+const MAX_RUN_COUNT = 60;
+
 /**
- * If a shrunk run fails in less than this fraction of its reruns, reproducing the bug takes minutes
- * of repeats.
+ * If a shrunk run fails in less than this fraction of its real-time reruns, an original run that
+ * always failed is the better reproduction.
  */
 const MIN_FAILURE_RATE = 0.4;
 
+/** An unshrunk run has no measured failure rate, so one of these is assumed. */
+const ASSUMED_RERUNS = {
+  reliable: { rerunCount: 4, failedCount: 3 },
+  rare: { rerunCount: 8, failedCount: 1 },
+} as const;
+
+export function reproductionOf(conclusion: Conclusion, base: RunSpec): Reproduction {
+  const { finding, shrunk } = conclusion;
+  if (shrunk !== undefined && !reproducesOriginal(conclusion, base)) {
+    return reproduceShrunk(shrunk, base);
+  }
+  const { trial, failure, status, isReliable } = finding;
+  const reruns = ASSUMED_RERUNS[isReliable === true || status === "slow" ? "reliable" : "rare"];
+  return { spec: trial.spec, base, failure, runCount: runCountFor(trial.spec, failure, reruns) };
+}
+
+export function reproduceShrunk(shrunk: Shrunk, base: RunSpec): Reproduction {
+  const { trial, failure, title } = shrunk;
+  const { workload, recoverySeconds } = trial.spec;
+  // The shrinker shortens the recovery period, but a correct node may need all of it.
+  const minSeconds = hasFinalPhase(workload) ? base.recoverySeconds : 0;
+  const spec = { ...trial.spec, recoverySeconds: Math.max(recoverySeconds, minSeconds) };
+  const runCount = runCountFor(spec, failure, shrunk);
+  return { spec, base, failure: { ...failure, title }, runCount };
+}
+
+/** True if the run was shrunk, but the original run reproduces the finding better. */
+export function reproducesOriginal({ finding, shrunk }: Conclusion, base: RunSpec): boolean {
+  if (shrunk === undefined) return false;
+  const { trial, failure, failedCount, rerunCount } = shrunk;
+  if (!isReplayable(trial, failure, base)) return true;
+  const isRare = trial.spec.clock === "real" && failedCount < MIN_FAILURE_RATE * rerunCount;
+  return isRare && finding.isReliable === true;
+}
+
+/** False if a replay would put the failure down to slowness, which the shrinker does not check. */
+export function isReplayable(trial: Trial, failure: Failure, base: RunSpec): boolean {
+  return suspectsIn(trial, base).some((other) => isSameFailure(failure, other));
+}
+
 /**
- * True if the original run reproduces the finding better than the shrunk run. That is the case if
- * the original failed every time, but the shrunk run fails only rarely in real time.
+ * Returns how many runs make it likely that a replay reports the failure. A flaky failure needs
+ * several even in virtual time, because any change to the node can alter the schedule that a seed
+ * produces.
  */
-export function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
-  if (shrunk?.trial.spec.clock !== "real" || finding.isReliable !== true) return false;
-  const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.rerunCount;
-  return isRare && !hasPassed(finding.trial);
+export function runCountFor(
+  { clock }: Pick<RunSpec, "clock">,
+  failure: Failure,
+  { rerunCount, failedCount }: Reruns,
+): number {
+  if (clock === "virtual" && failedCount === rerunCount && rerunCount > 1) return 1;
+  // The sample is small, so estimate the rate conservatively: add 2 to the denominator.
+  const rate = Math.max(failedCount, 0.5) / (rerunCount + 2);
+  // In real time, a failure that needs confirmation has to occur twice.
+  const reported = clock === "real" && !isSelfEvident(failure) ? rate ** 2 : rate;
+  const count = Math.ceil(Math.log(MAX_MISS_PROBABILITY) / Math.log(1 - reported));
+  return Math.min(MAX_RUN_COUNT, count);
 }

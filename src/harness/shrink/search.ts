@@ -8,6 +8,7 @@
  */
 
 import { toArgs } from "../args.ts";
+import { hasPassed, type RunResult } from "../execute.ts";
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { hasFinalPhase, toSpec, withOptions, type Plan } from "./plan.ts";
@@ -20,11 +21,6 @@ export interface Attempt<Run> {
   readonly run: Run;
   /** The failures of this run that match a failure of the recorded run. */
   readonly failures: readonly Failure[];
-  /**
-   * True if `eddy test` would reject the run, that is, exit with a non-zero code. A run can
-   * have failures and still not be rejected, because Maelstrom's checkers tolerate some failures.
-   */
-  readonly isRejected: boolean;
 }
 
 export interface FailedAttempt<Run> extends Attempt<Run> {
@@ -56,14 +52,12 @@ export interface SearchOptions<Run> {
 
 /** The result of a successful search. */
 export interface Minimal<Run> {
-  /** The failing run to show to the user. Where possible, it is a run that `eddy test` rejects. */
+  /** The failing run to show to the user. */
   readonly shown: FailedAttempt<Run>;
   /** The number of times the plan was rerun, with different seeds, to confirm the failure. */
   readonly rerunCount: number;
   /** The number of those reruns that failed. */
   readonly failedCount: number;
-  /** The number of failed reruns that `eddy test` would also reject. */
-  readonly rejectedCount: number;
   /**
    * Reruns of the plan with `PROBE_OFFSET` added to its values, so that each value can be traced
    * through the messages. Empty unless the plan is for a set workload.
@@ -108,8 +102,6 @@ const RETRY_COUNT = 4;
 const SMALL_RUN_OPERATIONS = 100;
 /** A plan with at most this many operations is often minimal already. */
 const TINY_PLAN_OPERATIONS = 3;
-/** The number of seeds to try when looking for a failing run that `eddy test` also rejects. */
-const MAX_REJECTION_SEEDS = 32;
 
 /** The reason why the search found no minimal plan. */
 export type NoMinimal =
@@ -122,11 +114,13 @@ export type NoMinimal =
   /** The search was stopped before it had tried every starting point. */
   | "out-of-time";
 
-export function findMinimal<Run>(options: SearchOptions<Run>): Promise<Minimal<Run> | NoMinimal> {
+export function findMinimal<Run extends RunResult>(
+  options: SearchOptions<Run>,
+): Promise<Minimal<Run> | NoMinimal> {
   return new Search(options).run();
 }
 
-class Search<Run> {
+class Search<Run extends RunResult> {
   readonly #options: SearchOptions<Run>;
   readonly #fullRecoverySeconds: number;
   /** The command lines of the plans that have already run without being aborted. */
@@ -217,7 +211,7 @@ class Search<Run> {
       }
       minimal = await this.#confirm(previous, signal);
     }
-    return this.#withRejectedRun(minimal);
+    return minimal;
   }
 
   /**
@@ -328,59 +322,32 @@ class Search<Run> {
    * seeds. The recovery period is extended if it is too short for a correct node to recover.
    */
   async #confirm(found: FailedAttempt<Run>, signal: AbortSignal): Promise<Minimal<Run>> {
-    const { workload, seed, recoverySeconds } = found.plan.options;
+    const { workload, recoverySeconds } = found.plan.options;
     const minSeconds =
       found.failure.kind === "missing" ? this.#fullRecoverySeconds : FAIR_RECOVERY_SECONDS;
     const seconds = hasFinalPhase(workload)
       ? Math.max(recoverySeconds, minSeconds)
       : recoverySeconds;
     const plan = withOptions(found.plan, { recoverySeconds: seconds });
-    const probe = mapAddedValues(plan, (value) =>
-      typeof value === "number" ? value + PROBE_OFFSET : value,
-    );
     const [attempts, probes] = await Promise.all([
-      this.#repeat(plan, seedsFrom(seed, CONFIRMATION_COUNT), signal),
-      this.#repeat(probe, seedsFrom(seed, isSetPlan(plan) ? PROBE_COUNT : 0), signal),
+      this.#attemptAll(withSeeds(plan, CONFIRMATION_COUNT), signal),
+      this.#attemptAll(probePlans(plan), signal),
     ]);
     const failed = failedAmong(attempts);
-    const rejected = failed.filter(({ isRejected }) => isRejected);
+    // Jepsen counts a value as lost only if the very last read lacks it. Prefer a run in which it
+    // does, so that the stored run's verdict agrees with the finding.
+    const shown = failed.find(({ run }) => !hasPassed(run)) ?? failed[0];
     return {
-      shown: rejected[0] ?? failed[0] ?? { ...found, plan: normalizeClients(found.plan) },
+      shown: shown ?? { ...found, plan: normalizeClients(found.plan) },
       rerunCount: attempts.length,
       failedCount: failed.length,
-      rejectedCount: rejected.length,
       probes,
       isDeterministic: this.#options.isVirtual(),
     };
   }
 
-  /**
-   * If a value is missing but `eddy test` would still pass the run, looks for a seed that makes
-   * `eddy test` reject the plan. Jepsen counts a value as lost only if the very last read lacks it,
-   * and the order of the final reads depends on the seed.
-   */
-  async #withRejectedRun(minimal: Minimal<Run>): Promise<Minimal<Run>> {
-    const { plan, failure, isRejected } = minimal.shown;
-    if (isRejected || failure.kind !== "missing") return minimal;
-    const seeds = seedsFrom(plan.options.seed + CONFIRMATION_COUNT, MAX_REJECTION_SEEDS);
-    while (seeds.length > 0 && !this.#options.signal.aborted) {
-      const attempts = await this.#repeat(
-        plan,
-        seeds.splice(0, CONFIRMATION_COUNT),
-        this.#options.signal,
-      );
-      const shown = failedAmong(attempts).find((attempt) => attempt.isRejected);
-      if (shown !== undefined) return { ...minimal, shown };
-    }
-    return minimal;
-  }
-
-  async #repeat(
-    plan: Plan,
-    seeds: readonly number[],
-    signal: AbortSignal,
-  ): Promise<Attempt<Run>[]> {
-    const attempts = seeds.map((seed) => this.#attempt(withOptions(plan, { seed }), signal));
+  async #attemptAll(plans: readonly Plan[], signal: AbortSignal): Promise<Attempt<Run>[]> {
+    const attempts = plans.map((plan) => this.#attempt(plan, signal));
     return (await Promise.all(attempts)).filter((attempt) => attempt !== undefined);
   }
 
@@ -394,6 +361,19 @@ function failedAmong<Run>(attempts: readonly Attempt<Run>[]): FailedAttempt<Run>
     const [failure] = attempt.failures;
     return failure === undefined ? [] : { ...attempt, failure };
   });
+}
+
+/** The plans of `Minimal.probes`. */
+export function probePlans(plan: Plan): readonly Plan[] {
+  if (!isSetPlan(plan)) return [];
+  const probe = mapAddedValues(plan, (value) =>
+    typeof value === "number" ? value + PROBE_OFFSET : value,
+  );
+  return withSeeds(probe, PROBE_COUNT);
+}
+
+function withSeeds(plan: Plan, count: number): readonly Plan[] {
+  return seedsFrom(plan.options.seed, count).map((seed) => withOptions(plan, { seed }));
 }
 
 /** Consecutive seeds, wrapping around to 0 after the largest valid seed. */

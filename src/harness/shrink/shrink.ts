@@ -3,21 +3,20 @@
  * shrinker searches in virtual time if it can, and then replays the result in real time.
  */
 
-import { hasPassed } from "../execute.ts";
 import { type Operation } from "../history/history.ts";
 import { pluralize } from "../history/text.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
 import { describeException } from "../run/logged-exceptions.ts";
-import { MAX_TIMEOUT_MS } from "../run/time.ts";
 import { type RunSpec } from "../spec.ts";
-import { explain } from "./explain.ts";
+import { abortAfter } from "./deadline.ts";
+import { explain, type Explanation } from "./explain.ts";
 import { failuresIn, isSameFailure, isTimeout } from "./failure.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { toSpec, withOptions, type Plan } from "./plan.ts";
 import { planFromHistory } from "./recorded-plan.ts";
-import { reproduceShrunk, type Reproduction } from "./reproduce.ts";
 import {
   findMinimal,
+  probePlans,
   FULL_RECOVERY_SECONDS,
   SHORT_RECOVERY_SECONDS,
   type Attempt,
@@ -41,7 +40,7 @@ export interface ShrinkOptions {
   readonly seconds: number;
   /** Stops the search. The smallest failing run so far is the result. */
   readonly signal: AbortSignal;
-  /** Receives a status line whenever a run starts. */
+  /** Receives a status, such as "2 operations left (40 runs, 3 s)", whenever a run starts. */
   readonly progress: (text: string) => void;
   /** Receives a sentence that says why the search falls back to real time. */
   readonly onFallback?: (line: string) => void;
@@ -52,7 +51,6 @@ export interface Shrunk {
   /** A recorded run of the plan, in which the failure occurred. */
   readonly trial: Trial;
   readonly failure: Failure;
-  readonly reproduction: Reproduction;
   /** The plan was rerun `rerunCount` times with different seeds, and failed `failedCount` times. */
   readonly failedCount: number;
   readonly rerunCount: number;
@@ -82,6 +80,32 @@ export interface NotShrunk {
 
 export function shrink(run: FailedRun, options: ShrinkOptions): Promise<Shrunk | NotShrunk> {
   return new Shrinker(run, options).shrink();
+}
+
+/** Explains a failed run as `shrink` explains its result, but leaves the run as it is. */
+export async function explainTrial(
+  trial: Trial,
+  failure: Failure,
+  pool: Pool,
+  signal: AbortSignal,
+): Promise<Explanation> {
+  const plan = planFromHistory(trial.history, trial.spec);
+  const isRealTime = trial.spec.clock === "real";
+  const probes = await Promise.all(
+    probePlans(plan).map(async (probe) => {
+      const run = await pool.run(toSpec(probe, trial.spec), signal, { isRealTime });
+      if (run === undefined) return [];
+      const failures = failuresIn(run).filter((other) => isSameFailure(failure, other));
+      return { plan: probe, run, failures };
+    }),
+  );
+  return explain({
+    shown: { plan, run: trial, failure, failures: [failure] },
+    rerunCount: 0,
+    failedCount: 0,
+    probes: probes.flat(),
+    isDeterministic: !isRealTime,
+  });
 }
 
 // The following deadlines are fractions of the time budget.
@@ -176,7 +200,7 @@ class Shrinker {
     const onStart = (): void => {
       this.#runCount++;
       progress(
-        `Shrinking: ${pluralize(this.#fewestOperations, "operation")} left (${this.#describeEffort()})`,
+        `${pluralize(this.#fewestOperations, "operation")} left (${this.#describeEffort()})`,
       );
     };
     const trial = await pool.run(toSpec(plan, this.#run.spec), signal, {
@@ -190,7 +214,7 @@ class Shrinker {
     if (failures.length > 0) {
       this.#fewestOperations = Math.min(this.#fewestOperations, plan.operations.length);
     }
-    return { plan, run: trial, failures, isRejected: !hasPassed(trial) };
+    return { plan, run: trial, failures };
   }
 
   /**
@@ -232,19 +256,17 @@ class Shrinker {
       .slice(0, 1)
       .map((logged) => describeException(logged));
     const reliability = [describeFailureRate(minimal), realTime && REPLAY_TEXTS[realTime]];
-    const size = `${plan.operations.length}, on ${pluralize(plan.options.nodes.length, "node")}`;
     return {
       plan,
       trial,
       failure,
-      reproduction: reproduceShrunk(shown, minimal),
       failedCount,
       rerunCount,
       originalOperationCount,
       realTime,
       needsRealTime,
       title,
-      summary: `shrunk from ${pluralize(originalOperationCount, "operation")} to ${size}`,
+      summary: describeSize(originalOperationCount, plan),
       cause,
       paragraphs: [...paragraphs, ...exceptions, reliability.filter(Boolean).join(" ")].filter(
         Boolean,
@@ -273,10 +295,7 @@ class Shrinker {
   #deadline(fraction: number): AbortSignal {
     const { seconds, signal } = this.#options;
     const remainingMs = this.#startMs + seconds * 1000 * fraction - performance.now();
-    return AbortSignal.any([
-      signal,
-      AbortSignal.timeout(Math.max(0, Math.min(remainingMs, MAX_TIMEOUT_MS))),
-    ]);
+    return abortAfter(remainingMs, signal);
   }
 
   #describeEffort(): string {
@@ -301,6 +320,13 @@ export const REPLAY_TEXTS = {
   "not-reproduced":
     "Found in virtual time. The failure did not reproduce in real time, where this order of events is rare but possible.",
 } as const;
+
+function describeSize(originalCount: number, { operations, options }: Plan): string {
+  const nodes = pluralize(options.nodes.length, "node");
+  return operations.length < originalCount
+    ? `shrunk from ${pluralize(originalCount, "operation")} to ${operations.length}, on ${nodes}`
+    : `${pluralize(operations.length, "operation")} on ${nodes}`;
+}
 
 function describeFailureRate({ failedCount, rerunCount }: Minimal<Trial>): string {
   if (rerunCount < 2) return "The search ended before the failure could be confirmed.";

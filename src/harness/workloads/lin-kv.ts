@@ -72,15 +72,6 @@ const REQUESTS: Requests = {
   samples: {
     write: (index) => ({ type: "write", key: 0, value: index + 1 }),
     read: { type: "read", key: 0 },
-    controls(bodies, key) {
-      const has = (type: string): boolean => bodies.some((body) => body["type"] === type);
-      if (has("write") && !has("cas")) return [];
-      return [
-        { type: "write", key, value: 1 },
-        { type: "cas", key, from: 1, to: 2 },
-        { type: "read", key },
-      ];
-    },
   },
   describe(body, result) {
     if (!("key" in body)) return describeReadOrUpdate(body, result);

@@ -54,8 +54,6 @@ export interface Samples {
   readonly batch?: PacketContent;
   /** Observes the writes. Omitted if the workload's final reads already do. */
   readonly read?: PacketContent;
-  /** Returns the control operations that `bodies` need (see ../shrink/control.ts). */
-  controls?(bodies: readonly PacketContent[], unusedKey: number): readonly PacketContent[];
 }
 
 /** Formats a request as its type, the values of its other fields, and its result if given. */

@@ -113,10 +113,6 @@ function transactionRequests(write: keyof typeof REPLY_FORMATS): Requests {
       write: (index) => transaction(["r", 0, null], [write, 0, index + 1]),
       batch: transaction([write, 0, 1], [write, 0, 2]),
       read: transaction(["r", 0, null]),
-      controls: (bodies, key) =>
-        hasReadOfAnotherWrite(bodies)
-          ? []
-          : [transaction([write, key, 1]), transaction(["r", key, null])],
     },
     describe: describeTransaction,
   };
@@ -129,21 +125,6 @@ function transaction(...steps: readonly unknown[]): PacketContent {
 /** The `[f, key, value]` steps of a request. */
 function microOperations({ txn }: PacketContent): readonly (readonly unknown[])[] {
   return asArray(txn).map(asArray);
-}
-
-/**
- * True if one transaction reads a key that another transaction writes. Such a pair always creates a
- * dependency.
- */
-function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
-  const steps = bodies.flatMap((body, txn) =>
-    microOperations(body).map(([f, key]) => ({ txn, f, key })),
-  );
-  const writes = steps.filter(({ f }) => f !== "r");
-  return steps.some(
-    ({ txn, f, key }) =>
-      f === "r" && writes.some((write) => write.key === key && write.txn !== txn),
-  );
 }
 
 function describeTransaction(body: PacketContent, result: unknown): string {

@@ -27,7 +27,14 @@ test.skipIf(Bun.which("python3") === null)(
       "--",
       "no-retry",
     ]);
-    const { stdout } = await runEddy("", ["shrink", "--real-time", "--time", "150", directory]);
+    const { stdout } = await runEddy("", [
+      "shrink",
+      "--real-time",
+      "--no-save",
+      "--time",
+      "150",
+      directory,
+    ]);
     const [headline, steps, cause] = stdout.split("\n\n");
     expect(headline).toMatch(
       /^Invalid: lost value \(shrunk from \d+ operations to 1, on 2 nodes\)$/u,

@@ -188,7 +188,7 @@ describe("checking a failure in real time", () => {
       }),
     );
     expect([shrunk.needsRealTime, formatScenario(shrunk.trial.spec.scenario)]).toEqual([true, CUT]);
-    expect(shrunk.reproduction.spec.clock).toBe("real");
+    expect(shrunk.trial.spec.clock).toBe("real");
     expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { ErrorCode, Node, RpcError, type Body } from "eddy";
 import { toArgs } from "../../../src/harness/args.ts";
-import { hasPassed } from "../../../src/harness/execute.ts";
-import { testCountFor } from "../../../src/harness/shrink/reproduce.ts";
+import { judge } from "../../../src/harness/fuzz/replay.ts";
+import { reproduceShrunk, type Reproduction } from "../../../src/harness/fuzz/reproduce.ts";
 import { type Shrunk } from "../../../src/harness/shrink/shrink.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
-import { runTrial } from "../../support/runs.ts";
+import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
@@ -63,14 +63,22 @@ function casCounter(service: string, firstTimeoutMs?: number): NodeFactory {
   });
 }
 
-/** Shrinks a failing run, and checks that the command to reproduce the failure exits non-zero. */
-async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
-  const shrunk = expectShrunk(
-    await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
-  );
-  const rerun = await runTrial(parseSpec(toArgs(shrunk.reproduction.spec)), makeNode);
-  expect(hasPassed(rerun)).toBe(false);
-  return shrunk;
+/** Shrinks a failing run, and checks that a replay of the result fails. */
+async function shrink(
+  args: string,
+  makeNode: NodeFactory,
+): Promise<Shrunk & { reproduction: Reproduction }> {
+  const line = `--seed 1 --time-limit 1 --rate 50 ${args}`;
+  const shrunk = expectShrunk(await shrinkInProcess(line, makeNode));
+  const reproduction = reproduceShrunk(shrunk, parseSpec(line));
+  expect(await replayFails(reproduction, makeNode)).toBe(true);
+  return { ...shrunk, reproduction };
+}
+
+async function replayFails(reproduction: Reproduction, makeNode: NodeFactory): Promise<boolean> {
+  const spec = parseSpec(toArgs(reproduction.spec));
+  const pool = inProcessPool(() => makeNode);
+  return (await judge(spec, pool, NEVER_ABORTED, reproduction)).finding !== undefined;
 }
 
 function requestBodies({ plan }: Shrunk): readonly unknown[] {
@@ -106,14 +114,14 @@ describe("counters", () => {
     ]);
   });
 
-  test("a stale read occurs only in some runs, so the command to reproduce it runs several tests", async () => {
+  test("a stale read occurs only in some runs, so its replay has several runs", async () => {
     const { title, plan, failedCount, rerunCount, reproduction } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
     );
     expect([title, plan.operations.length]).toEqual(["stale read", 1]);
     expect(failedCount).toBeLessThan(rerunCount);
-    expect(reproduction.testCount).toBeGreaterThan(1);
+    expect(reproduction.runCount).toBeGreaterThan(1);
   });
 
   test("no cause of the failure is reported unless the nodes' messages prove that cause", async () => {
@@ -266,26 +274,15 @@ describe("transactions", () => {
       1,
       1,
     ]);
-    const fixed = await runTrial(
-      parseSpec(toArgs(reproduction.spec)),
-      registers(async () => {}),
-    );
-    expect(hasPassed(fixed)).toBe(true);
+    expect(
+      await replayFails(
+        reproduction,
+        registers(async () => {}),
+      ),
+    ).toBe(false);
     expect(paragraphs[0]).toContain("ping to n0 (dropped)");
     expect(toArgs(reproduction.spec).join(" ")).toContain(
       "--availability total --consistency-models read-uncommitted",
     );
   });
 });
-
-test.each([
-  [8, 8, 1],
-  [4, 4, 8],
-  [2, 2, 18],
-  [1, 0, 30],
-])(
-  "if %d of 8 reruns show the failure, and eddy test would reject %d of them, the command to reproduce the failure runs %d tests",
-  (failedCount, rejectedCount, count) => {
-    expect(testCountFor({ rerunCount: 8, failedCount, rejectedCount })).toBe(count);
-  },
-);

@@ -1,0 +1,59 @@
+/** Saves and stores the finding of a command, and tells the user how to replay it. */
+
+import { type Trial } from "../../harness/pool/pool.ts";
+import { type RunSpec } from "../../harness/spec.ts";
+import { formatReplayCommand, formatTestCommand } from "../spec/repeat.ts";
+import { type StoreOptions } from "../spec/settings.ts";
+import { saveFinding, storeFinding } from "./files.ts";
+import { type FindingFile } from "./format.ts";
+
+export interface KeepOptions {
+  /** The user's test, which supplies the node. */
+  readonly test: RunSpec;
+  readonly store: StoreOptions;
+  /** Where to save the finding. Undefined with `--no-save`. */
+  readonly directory: string | undefined;
+  /** Called if a file cannot be written. The finding must be reported all the same. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** A path is undefined if nothing was written there. */
+export interface Kept {
+  readonly savedPath: string | undefined;
+  readonly runPath: string | undefined;
+  /** The command that reproduces the finding. */
+  readonly reproduce: string;
+}
+
+/** A finding that has a `path` was read from that file, and is not saved again. */
+export function keepFinding(
+  finding: FindingFile & { readonly path?: string },
+  trial: Trial,
+  { test, store, directory, onError }: KeepOptions,
+): Kept {
+  const attempt = <Result>(write: () => Result): Result | undefined => {
+    try {
+      return write();
+    } catch (error) {
+      onError(error);
+      return undefined;
+    }
+  };
+  // Every run would show that a node cannot start, and the cause is often a typo in the command.
+  const isWorthSaving = directory !== undefined && finding.failure.type !== "no-start";
+  const savedPath =
+    finding.path ?? (isWorthSaving ? attempt(() => saveFinding(finding, directory)) : undefined);
+  const stored = attempt(() => storeFinding(finding, trial, store));
+  const path = savedPath ?? stored?.copyPath;
+  const reproduce =
+    path === undefined ? formatTestCommand(finding, store) : formatReplayCommand(path, test, store);
+  return { savedPath, runPath: stored?.runPath, reproduce };
+}
+
+export function formatKept({ savedPath, reproduce }: Kept): string {
+  return `${savedPath === undefined ? "" : `Saved: ${savedPath}\n`}Reproduce: ${reproduce}`;
+}
+
+export function keptToJson({ savedPath, runPath, reproduce }: Kept): object {
+  return { reproduce, saved: savedPath ?? null, store: runPath ?? null };
+}

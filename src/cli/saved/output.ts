@@ -1,0 +1,47 @@
+/** Presents the replay of a saved finding as text, as JSON and as an exit code. */
+
+import { type Replay } from "../../harness/fuzz/replay.ts";
+import { pluralize } from "../../harness/history/text.ts";
+import { ExitCode } from "../exit.ts";
+
+export function replayExitCode({ finding, undecided, isComplete }: Replay): number {
+  if (finding === undefined) {
+    return isComplete && undecided === undefined ? ExitCode.valid : ExitCode.unknown;
+  }
+  if (finding.status === "slow") return ExitCode.unknown;
+  return finding.failure.kind === "crash" ? ExitCode.failed : ExitCode.invalid;
+}
+
+/** The value of `valid?` in JSON output. */
+export function toValidity(exitCode: number): boolean | "unknown" | null {
+  return ({ 0: true, 1: false, 2: "unknown" } as const)[exitCode] ?? null;
+}
+
+/** One line, such as "Replayed FILE: passed (8 runs in real time)". */
+export function describeReplay(replay: Replay): string {
+  const { saved, clocks, dismissedCount } = replay;
+  const used = [...new Set(clocks)];
+  const details = [
+    pluralize(clocks.length, "run") + (used.length > 0 ? ` in ${used.join(" and ")} time` : ""),
+    used.some((clock) => clock !== saved.spec.clock) && `saved in ${saved.spec.clock} time`,
+    dismissedCount > 0 && `${pluralize(dismissedCount, "failure")} did not recur in a rerun`,
+  ];
+  return `Replayed ${saved.path}: ${describeResult(replay)} (${details.filter(Boolean).join("; ")})`;
+}
+
+function describeResult({ finding, undecided, isComplete }: Replay): string {
+  if (finding !== undefined) return finding.status === "slow" ? "slow convergence" : "failed";
+  if (undecided !== undefined) return `unconfirmed ${undecided.failure.title}`;
+  return isComplete ? "passed" : "unfinished";
+}
+
+export function replayToJson(replay: Replay): object {
+  const { saved, clocks, dismissedCount } = replay;
+  return {
+    file: saved.path,
+    "valid?": toValidity(replayExitCode(replay)),
+    "run-count": clocks.length,
+    "real-time-run-count": clocks.filter((clock) => clock === "real").length,
+    "dismissed-count": dismissedCount,
+  };
+}

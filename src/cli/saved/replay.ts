@@ -1,0 +1,163 @@
+/** `eddy test --replay`: replays saved findings. */
+
+import { join } from "node:path";
+import { replayFinding, type Replay } from "../../harness/fuzz/replay.ts";
+import { pluralize } from "../../harness/history/text.ts";
+import { openPool } from "../../harness/pool/pool.ts";
+import { reportFailure } from "../command.ts";
+import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
+import { findingToJson, printFinding } from "../fuzz/finding.ts";
+import { UsageError } from "../option-values.ts";
+import { type OptionValues } from "../options.ts";
+import { CLOSING_LINES } from "../run/maelstrom-output.ts";
+import { rejectUnservedWorkload } from "../spec/examples.ts";
+import { buildTestCommand, NODE_NAME_OPTIONS, type CommandLine } from "../spec/parse.ts";
+import { formatReplayCommand, formatTestCommand } from "../spec/repeat.ts";
+import { type TestCommand } from "../spec/settings.ts";
+import {
+  openInBrowser,
+  printErr,
+  printOut,
+  redraw,
+  stderr,
+  stdout,
+  type Stream,
+} from "../terminal.ts";
+import { wrap } from "../text.ts";
+import { loadFindings, type LoadedFinding } from "./files.ts";
+import { RUN_OPTIONS } from "./format.ts";
+import { keepFinding, keptToJson } from "./keep.ts";
+import { describeReplay, replayExitCode, replayToJson, toValidity } from "./output.ts";
+
+/** The file determines these settings. */
+const CONFLICTING_OPTIONS = [...RUN_OPTIONS, ...NODE_NAME_OPTIONS, "scenario"].filter(
+  (name) => name !== "virtual" && name !== "workload",
+);
+
+/** These would print output for every run, and runs are concurrent. */
+const IGNORED_OPTIONS = ["edn", "verbose", "log-stderr", "log-net-send", "log-net-recv"];
+
+/** The exit code of several replays is the first of these that any of them has. */
+const EXIT_CODES = [ExitCode.failed, ExitCode.invalid, ExitCode.unknown];
+
+interface Reported {
+  readonly exitCode: number;
+  readonly runCount: number;
+  readonly runPath: string | undefined;
+  readonly json: object;
+}
+
+/** Replays every finding at `path`, even after one has failed, and returns the exit code. */
+export async function replayCommand(path: string, line: CommandLine): Promise<number> {
+  const { values } = line;
+  const conflict = CONFLICTING_OPTIONS.find((name) => values.has(name));
+  if (conflict !== undefined) {
+    throw new UsageError(`--${conflict} cannot be used with --replay; the file describes the run`);
+  }
+  const command = buildTestCommand(line);
+  const findings = selectFindings(path, command, values);
+  const ignored = IGNORED_OPTIONS.filter((name) => values.has(name));
+  for (const text of command.notes) note(text);
+  for (const name of ignored) note(`--${name} has no effect with --replay`);
+  const signal = abortOnSignal();
+  reraiseSigintOnExit();
+  const out = command.output.isJson ? stderr : stdout;
+  const runCount = values.has("test-count") ? { runCount: command.testCount } : {};
+  const reports: Reported[] = [];
+  for (const finding of findings) {
+    if (signal.aborted) break;
+    redraw(`Replaying ${finding.path}`);
+    await using pool = await openPool(finding.spec, {
+      isVirtualOnly: values.has("virtual"),
+      isRealTime: finding.spec.clock === "real" && !values.has("virtual"),
+      onFallback: note,
+      onWarning: note,
+    });
+    const replay = await replayFinding(finding, pool, signal, runCount).finally(() => redraw(""));
+    reports.push(report(out, replay, finding, command));
+  }
+  return printSummary(out, path, command, reports, signal.reason);
+}
+
+function selectFindings(
+  path: string,
+  { spec }: TestCommand,
+  values: OptionValues,
+): readonly LoadedFinding[] {
+  const workload = values.has("workload") ? spec.workload : undefined;
+  const findings = loadFindings(path, spec).filter(
+    (finding) => workload === undefined || finding.spec.workload === workload,
+  );
+  if (findings.length === 0) {
+    const subject = workload === undefined ? "" : ` for the ${workload} workload`;
+    throw new UsageError(`${path} has no saved findings${subject}`);
+  }
+  for (const finding of findings) rejectUnservedWorkload(finding.spec);
+  return findings;
+}
+
+/** Prints the result of a replay, and stores its run if it failed. */
+function report(out: Stream, replay: Replay, saved: LoadedFinding, command: TestCommand): Reported {
+  const { conclusion, undecided, clocks } = replay;
+  const { store, opensReport } = command.output;
+  const result = { exitCode: replayExitCode(replay), runCount: clocks.length };
+  out.print(describeReplay(replay));
+  if (conclusion === undefined) {
+    if (undecided !== undefined) {
+      out.print(wrap(undecided.failure.text));
+      out.print(`Repeat: ${formatTestCommand(undecided.trial, store)}\n`);
+    }
+    return { ...result, runPath: undefined, json: { ...replayToJson(replay), finding: null } };
+  }
+  const kept = keepFinding(saved, conclusion.trial, {
+    test: command.spec,
+    store,
+    directory: undefined,
+    onError: (error) => reportFailure("test", error),
+  });
+  const { runPath } = kept;
+  const context = { space: { base: saved.base, challenge: saved.base.challenge } };
+  printFinding(out, conclusion, context, runPath);
+  out.print(`Reproduce: ${kept.reproduce}\n`);
+  if (opensReport && runPath !== undefined) openInBrowser(join(runPath, "report.html"));
+  const finding = { ...findingToJson(conclusion, context, runPath), ...keptToJson(kept) };
+  return { ...result, runPath, json: { ...replayToJson(replay), finding } };
+}
+
+/** Ends the output as a plain `eddy test` does, and returns the exit code. */
+function printSummary(
+  out: Stream,
+  path: string,
+  { spec, output }: TestCommand,
+  reports: readonly Reported[],
+  signalExitCode: number | undefined,
+): number {
+  const codes = reports.map(({ exitCode }) => exitCode);
+  const exitCode =
+    signalExitCode ?? EXIT_CODES.find((code) => codes.includes(code)) ?? ExitCode.valid;
+  const verdict =
+    { 0: "Valid", 1: "Invalid", 2: "Unknown", 3: "Failed" }[exitCode] ?? "Interrupted";
+  const passedCount = codes.filter((code) => code === ExitCode.valid).length;
+  const text = `${verdict}: ${passedCount} of ${pluralize(codes.length, "replay")} passed.`;
+  const tone = exitCode === ExitCode.valid ? "success" : "failure";
+  out.print(out.paint(exitCode === ExitCode.unknown ? "warning" : tone, text));
+  if (output.isJson) {
+    const run = {
+      end: signalExitCode === undefined ? "complete" : "aborted",
+      "exit-code": exitCode,
+      "test-count": reports.reduce((sum, { runCount }) => sum + runCount, 0),
+      store: reports.findLast(({ runPath }) => runPath !== undefined)?.runPath ?? null,
+      repeat: formatReplayCommand(path, spec, output.store),
+    };
+    const replays = reports.map(({ json }) => json);
+    printOut(JSON.stringify({ "valid?": toValidity(exitCode), run, replays }));
+  }
+  const closingLine = CLOSING_LINES.get(exitCode);
+  if (!output.isJson && !out.isTerminal && closingLine !== undefined) out.print(closingLine);
+  return exitCode;
+}
+
+function note(text: string): void {
+  redraw("");
+  printErr(`eddy test: ${text}`);
+}

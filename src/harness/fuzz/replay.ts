@@ -1,0 +1,144 @@
+/**
+ * Judges a given run by the fuzzer's rules for a finding. Maelstrom's rules for a whole test do not
+ * suit a small run: they reject one in which no cas succeeds, and pass one in which a node hangs.
+ */
+
+import { toSentence } from "../history/text.ts";
+import { type Pool } from "../pool/pool.ts";
+import { isSameFailure } from "../shrink/failure.ts";
+import { seedsFrom } from "../shrink/search.ts";
+import { explainTrial } from "../shrink/shrink.ts";
+import { type ClockKind, type RunSpec } from "../spec.ts";
+import { type Failure } from "../workloads/failure.ts";
+import { withoutShrinking, type Conclusion } from "./conclude.ts";
+import { confirm, type Finding, type Suspect } from "./confirm.ts";
+import { type Reproduction } from "./reproduce.ts";
+import { makeSearchSpace } from "./space.ts";
+import { suspectsIn, withLongRecovery } from "./suspects.ts";
+
+export interface ReplayOptions extends Partial<Omit<Reproduction, "spec">> {
+  /** The maximum number of concurrent runs, if the pool has one. */
+  readonly jobs?: number | undefined;
+}
+
+export interface Judgement {
+  /** The failure to report. It need not be the expected one. */
+  readonly finding: Finding | undefined;
+  /** A failure that was neither confirmed nor dismissed. */
+  readonly undecided: Suspect | undefined;
+  /** The number of failures that did not recur, and that a busy machine explains. */
+  readonly dismissedCount: number;
+  /** The clock of each run that finished. */
+  readonly clocks: readonly ClockKind[];
+  /** False if the signal aborted before the replay had a result. */
+  readonly isComplete: boolean;
+}
+
+/**
+ * Runs `spec` until a failure is confirmed, at most `runCount` times. Uses the spec's clock if the
+ * pool has it.
+ */
+export async function judge(
+  spec: RunSpec,
+  pool: Pool,
+  signal: AbortSignal,
+  { base = spec, failure: expected, runCount = 1, jobs }: ReplayOptions = {},
+): Promise<Judgement> {
+  const isRealTime = spec.clock === "real" ? pool.hasRealTime : pool.clock === "real";
+  const found = new AbortController();
+  const space = makeSearchSpace(base, new Set());
+  const options = { space, seconds: Infinity, maxRuns: runCount, jobs };
+  const context = { options, pool, signal: AbortSignal.any([signal, found.signal]) };
+  const long = withLongRecovery({ ...spec, recoverySeconds: 0 }, !isRealTime);
+  const hadLongRecovery = spec.recoverySeconds >= long.recoverySeconds;
+  // A seed does not determine a real-time run, so half of those keep the seed that is known to fail.
+  const seeds = seedsFrom(spec.seed, runCount).map((seed, index) =>
+    isRealTime && index % 2 === 0 ? spec.seed : seed,
+  );
+  const runs = seeds.map((seed) => pool.run({ ...spec, seed }, context.signal, { isRealTime }));
+  const settled = Promise.allSettled(runs);
+  const clocks: ClockKind[] = [];
+  let finding: Finding | undefined;
+  let undecided: Suspect | undefined;
+  let dismissedCount = 0;
+  try {
+    // Suspects are confirmed one at a time, so that their reruns cannot overload each other.
+    for (const run of runs) {
+      const trial = await run;
+      if (trial === undefined) break;
+      const runNumber = clocks.push(trial.spec.clock);
+      const suspects = suspectsIn(trial, base);
+      const failure = suspects.find((other) => isExpected(other, expected)) ?? suspects[0];
+      if (failure === undefined) continue;
+      const suspect = { runNumber, spec: trial.spec, trial, failure, hadLongRecovery };
+      const confirmation = await confirm(suspect, context, false);
+      if (typeof confirmation === "object") {
+        finding = confirmation;
+        break;
+      }
+      if (confirmation === "false-alarm" && !signal.aborted) dismissedCount++;
+      else undecided ??= suspect;
+    }
+  } finally {
+    found.abort();
+    await settled;
+  }
+  const isComplete = finding !== undefined || (clocks.length === runCount && !signal.aborted);
+  return { finding, undecided, dismissedCount, clocks, isComplete };
+}
+
+function isExpected(failure: Failure, expected: ReplayOptions["failure"]): boolean {
+  return expected === undefined || isSameFailure(failure, { ...expected, text: "", invokedMs: [] });
+}
+
+/** A reproduction that was read from a file. */
+export interface SavedFinding extends Reproduction {
+  readonly path: string;
+}
+
+export interface Replay extends Judgement {
+  readonly saved: SavedFinding;
+  readonly conclusion: ReplayConclusion | undefined;
+}
+
+export interface ReplayConclusion extends Conclusion {
+  readonly saved: SavedFinding;
+  /** False if the replay failed in another way than the saved run did. */
+  readonly isExpected: boolean;
+  readonly title: string;
+  readonly paragraphs: readonly string[];
+}
+
+/**
+ * The fewest real-time runs of a saved finding, however reliably it failed. The search loaded the
+ * machine heavily or used virtual time, and a race may be rarer here.
+ */
+const MIN_REAL_TIME_RUNS = 8;
+
+/** Judges a saved finding, and explains its failure if it has one. */
+export async function replayFinding(
+  saved: SavedFinding,
+  pool: Pool,
+  signal: AbortSignal,
+  options: Pick<ReplayOptions, "jobs" | "runCount"> = {},
+): Promise<Replay> {
+  const isRealTime = saved.spec.clock === "real" ? pool.hasRealTime : pool.clock === "real";
+  const { runCount = Math.max(saved.runCount, isRealTime ? MIN_REAL_TIME_RUNS : 1) } = options;
+  const judgement = await judge(saved.spec, pool, signal, { ...saved, ...options, runCount });
+  const { finding } = judgement;
+  if (finding === undefined) return { ...judgement, saved, conclusion: undefined };
+  const { trial, failure, spec } = finding;
+  // A run with a random load is too long to list step by step.
+  const { title, paragraphs } =
+    spec.rate === 0
+      ? await explainTrial(trial, failure, pool, signal)
+      : { title: failure.title, paragraphs: [toSentence(failure.text, spec.nodes)] };
+  const conclusion = {
+    ...withoutShrinking(finding),
+    saved,
+    isExpected: isExpected(failure, saved.failure),
+    title,
+    paragraphs,
+  };
+  return { ...judgement, saved, conclusion };
+}

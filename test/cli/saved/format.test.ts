@@ -1,0 +1,112 @@
+import { expect, test } from "bun:test";
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { directoryFor, loadFindings, saveFinding } from "../../../src/cli/saved/files.ts";
+import { formatFinding, parseFinding, RUN_OPTIONS } from "../../../src/cli/saved/format.ts";
+import { OPTIONS } from "../../../src/cli/spec/options.ts";
+import { generateRun } from "../../../src/harness/fuzz/generate.ts";
+import { makeSearchSpace } from "../../../src/harness/fuzz/space.ts";
+import { DEFAULT_SPEC } from "../../../src/harness/spec.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { parseSpec } from "../../support/spec.ts";
+
+const directory = emptyDirectory();
+
+const TEXT = `eddy finding 1
+# Replay with: eddy test --replay FILE --bin ./my-node
+failure: lost update
+kind: safety wrong-total
+found with: --challenge 4
+runs: 3
+
+--virtual
+-w g-counter
+--node-count 2
+--rate 0
+--time-limit 1
+--seed 7
+0s cut n0 from n1
+20ms ask n0 {"type":"add","delta":1}
+end
+`;
+
+test("a finding is written as it was read", () => {
+  const finding = parseFinding(TEXT);
+  expect(finding).toMatchObject({
+    spec: { clock: "virtual", nodes: ["n0", "n1"], seed: 7, scenario: [{ atMs: 0 }, { atMs: 20 }] },
+    base: { challenge: "4", rate: 100 },
+    failure: { kind: "safety", type: "wrong-total" },
+    runCount: 3,
+  });
+  expect(formatFinding(finding)).toBe(TEXT);
+});
+
+test.each([
+  "--challenge 5b",
+  "--challenge 6c --faithful --nemesis kill,loss --loss-probability 0.5 --kill-groups one",
+  "-w lin-kv --nodes=-a,b,d --nemesis partition --isolated-node b --durable --topology line",
+])("generated runs of %s survive a round trip, without their node", (args) => {
+  const base = parseSpec(`${args} --seed 1 --init-timeout 3 --command secret -- --secret`);
+  const { node, initTimeoutSeconds } = DEFAULT_SPEC;
+  for (let index = 0; index < 20; index++) {
+    const spec = generateRun(makeSearchSpace(base, new Set(["nodes"])), index);
+    const text = formatFinding({ ...parseFinding(TEXT), spec });
+    expect(text).not.toContain("secret");
+    expect(parseFinding(text).spec).toEqual({ ...spec, node, initTimeoutSeconds });
+  }
+});
+
+test.each([
+  ["", "not a saved finding"],
+  [TEXT.replace("finding 1", "finding 2"), "upgrade eddy"],
+  [TEXT.replace("end\n", ""), "truncated"],
+  [TEXT.replace("--rate 0", "<<<<<<< HEAD"), "unexpected line: <<<<<<< HEAD"],
+  [TEXT.replace("runs: 3\n", ""), '"runs:" is missing'],
+  [TEXT.replace("runs: 3", "runs: 0"), "runs must be"],
+  [TEXT.replace("safety", "fine"), "kind must be"],
+  [TEXT.replace("--seed 7\n", ""), "--seed is missing"],
+  [TEXT.replace("--rate 0", "--rate fast"), "--rate must be"],
+  [TEXT.replace("--rate 0", "--rate 0 ./node"), "unexpected argument"],
+  [TEXT.replace("--rate 0", "-- --data-dir x"), "node arguments"],
+  [TEXT.replace("g-counter", "./queue.ts"), "not a file"],
+  [TEXT.replace("from n1", "from n7"), "unknown node"],
+  [TEXT.replace("20ms", "20s"), "outside the time limit"],
+])("rejects damaged file %#", (text, message) => {
+  expect(() => parseFinding(text)).toThrow(message);
+});
+
+test("rejects every option that does not describe the run, wherever it appears", () => {
+  const others = OPTIONS.filter(({ name }) => !RUN_OPTIONS.has(name));
+  expect(others.map(({ name }) => name)).toContainValues(["bin", "command", "store", "scenario"]);
+  for (const { name, isFlag } of others) {
+    for (const replaced of ["--rate 0", "--challenge 4"]) {
+      const text = TEXT.replace(replaced, `${replaced} --${name}${isFlag ? "" : "=x"}`);
+      expect(() => parseFinding(text)).toThrow(`cannot contain --${name}`);
+    }
+  }
+});
+
+test("reads CRLF line ends, and names a damaged file", () => {
+  writeFileSync(join(directory, "a.txt"), TEXT.replaceAll("\n", "\r\n"));
+  writeFileSync(join(directory, "README.md"), "Ignored.");
+  expect(loadFindings(directory, DEFAULT_SPEC)).toMatchObject([parseFinding(TEXT)]);
+  writeFileSync(join(directory, "b.txt"), TEXT.slice(0, -20));
+  expect(() => loadFindings(directory, DEFAULT_SPEC)).toThrow(`${join(directory, "b.txt")}: `);
+});
+
+test("saving the same run twice makes one file", () => {
+  const finding = parseFinding(TEXT);
+  const path = saveFinding(finding, directory);
+  expect(saveFinding({ ...finding, runCount: 9 }, directory)).toBe(path);
+  saveFinding({ ...finding, spec: { ...finding.spec, seed: 8 } }, directory);
+  expect(readdirSync(directory)).toHaveLength(2);
+});
+
+test.each([
+  [["--challenge", "4"], "4"],
+  [["--challenge", "4", "--nemesis", "partition,kill"], "4-kill"],
+  [["-w", "lin-kv", "--nemesis", "pause,kill"], "lin-kv-kill-pause"],
+  [["--scenario", "0s isolate n1; 1s heal"], "broadcast-partition"],
+])("the findings of %j go in %s", (args, name) => {
+  expect(directoryFor(parseSpec(args))).toBe(join("eddy-regressions", name));
+});

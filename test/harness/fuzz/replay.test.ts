@@ -1,0 +1,110 @@
+import { expect, test } from "bun:test";
+import { ErrorCode, Node, type Body } from "eddy";
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { hasPassed } from "../../../src/harness/execute.ts";
+import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
+import { judge } from "../../../src/harness/fuzz/replay.ts";
+import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
+import { type RunSpec } from "../../../src/harness/spec.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
+
+/** A node that answers each type of request with a fixed body, or ignores it if that is null. */
+function answering(replies: Readonly<Record<string, Body | null>>): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    for (const [type, body] of Object.entries(replies)) {
+      node.on(type, (request) => void (body && node.reply(request, body)));
+    }
+    return node;
+  };
+}
+
+function scripted(workload: string, scenario: string): RunSpec {
+  const options = `-w ${workload} --virtual --node-count 1 --rate 0 --time-limit 1 --seed 1`;
+  return parseSpec([...options.split(" "), "--scenario", scenario]);
+}
+
+test.each([
+  [
+    "no read succeeds",
+    scripted("lin-kv", '0s ask n0 {"type":"read","key":0}'),
+    answering({ read: { type: "error", code: ErrorCode.temporarilyUnavailable } }),
+  ],
+  [
+    "no transaction depends on another",
+    scripted("txn-rw-register", '0s ask n0 {"type":"txn","txn":[["w",0,1]]}'),
+    answering({ txn: { type: "txn_ok", txn: [["w", 0, 1]] } }),
+  ],
+])("passes a run that Maelstrom rejects only because %s", async (_, spec, node) => {
+  expect(hasPassed(await runTrial(spec, node))).toBe(false);
+  const pool = inProcessPool(() => node);
+  expect(await judge(spec, pool, NEVER_ABORTED)).toMatchObject({
+    finding: undefined,
+    undecided: undefined,
+    isComplete: true,
+  });
+});
+
+const ADD = scripted("g-counter", '0s ask n0 {"type":"add","delta":1}');
+const CORRECT = answering({ add: { type: "add_ok" }, read: { type: "read_ok", value: 1 } });
+const HANGING = answering({ add: { type: "add_ok" }, read: null });
+const INFLATED = answering({ add: { type: "add_ok" }, read: { type: "read_ok", value: 5 } });
+
+/** A pool in which only the run with this position, counting from 1, uses `node`. */
+function failingOnce(position: number, node: NodeFactory) {
+  let count = 0;
+  return inProcessPool(() => (++count === position ? node : CORRECT), { hasRealTime: true });
+}
+
+test("reports a hang only if it recurs", async () => {
+  const pool = inProcessPool(() => HANGING);
+  expect((await judge(ADD, pool, NEVER_ABORTED)).finding?.failure.kind).toBe("hang");
+  expect(await judge(ADD, failingOnce(1, HANGING), NEVER_ABORTED)).toMatchObject({
+    finding: undefined,
+    dismissedCount: 1,
+  });
+});
+
+test("repeats the run until a flaky failure shows", async () => {
+  const { finding } = await judge(ADD, failingOnce(3, INFLATED), NEVER_ABORTED, { runCount: 5 });
+  expect(finding).toMatchObject({ runNumber: 3, spec: { seed: 3 } });
+});
+
+test.each(["virtual", "real"] as const)("uses the spec's clock if it is %s", async (clock) => {
+  const { clocks } = await judge({ ...ADD, clock }, failingOnce(0, HANGING), NEVER_ABORTED);
+  expect(clocks).toEqual([clock]);
+});
+
+test("a replay that is interrupted while it confirms a failure does not pass", async () => {
+  const stop = new AbortController();
+  const pool = inProcessPool(() => HANGING, { onTrial: () => stop.abort() });
+  expect(await judge(ADD, pool, stop.signal)).toMatchObject({
+    isComplete: false,
+    dismissedCount: 0,
+  });
+});
+
+test("the fuzzer starts no replay once its time budget is spent", async () => {
+  const options = { ...parseFuzzArgs(["-w", "g-counter"])!, seconds: 0, maxRuns: 1 };
+  const failure = { kind: "hang", title: "hang" } as const;
+  const saved = { spec: ADD, base: ADD, failure, runCount: 1, path: "hang.txt" };
+  const pool = inProcessPool(() => HANGING);
+  const { replays } = await fuzz(options, pool, NEVER_ABORTED, {}, [saved]);
+  expect(replays).toMatchObject([{ clocks: [], isComplete: false }]);
+});
+
+test.each([
+  ["virtual", "safety", 8, 1],
+  ["virtual", "missing", 4, 8],
+  ["real", "safety", 4, 8],
+  ["real", "missing", 4, 23],
+  ["real", "safety", 0, 60],
+] as const)(
+  "in %s time, a %s failure that showed in %d of 8 reruns is replayed %d times",
+  (clock, kind, failedCount, count) => {
+    const failure = { kind, title: "", text: "", invokedMs: [] };
+    expect(runCountFor({ clock }, failure, { rerunCount: 8, failedCount })).toBe(count);
+  },
+);
