@@ -160,7 +160,12 @@ async function measure({ name, args }: Subject, seed: string | undefined): Promi
   const clock = options.virtual ? [] : ["--real-time"];
   const seedArgs = seed === undefined ? [] : ["--seed", seed];
   const fuzzArgs = [...clock, ...seedArgs, "--time", options.time, "--store", store, ...args];
-  const { stdout, stderr, exitCode } = await runEddy("", ["fuzz", "--json", ...fuzzArgs]);
+  const { stdout, stderr, exitCode } = await runEddy("", [
+    "fuzz",
+    "--json",
+    "--no-save",
+    ...fuzzArgs,
+  ]);
   if (stdout === "") throw new Error(`eddy fuzz failed on ${name}:\n${stderr}`);
   const { fuzz, finding }: FuzzJson = JSON.parse(stdout);
   const effort = `${fuzz["run-count"]} runs, search ${seconds(fuzz["search-ms"])}, total ${seconds(performance.now() - startMs)}`;

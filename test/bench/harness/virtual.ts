@@ -36,7 +36,7 @@ function formatMetrics(run: TestRun): string {
 
 async function countRunSpecs(...args: readonly string[]): Promise<number> {
   const search = ["--json", "--challenge", "3c", "--seed", "1", "--time", `${FUZZ_SECONDS}`];
-  const { output } = await runCommand("fuzz", ...search, ...args);
+  const { output } = await runCommand("fuzz", "--no-save", ...search, ...args);
   const result: { readonly fuzz: { readonly "run-count": number } } = JSON.parse(output);
   return result.fuzz["run-count"];
 }
