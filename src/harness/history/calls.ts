@@ -122,11 +122,15 @@ export function formatNodes(nodes: readonly NodeName[]): string {
     : nodes.map(formatNode).join(", ");
 }
 
-/** `process 3, 4.201 to 4.310 s`, or `process 3, invoked at 4.201 s` for an indeterminate call. */
+/**
+ * `process 3, 4.201 to 4.310 s`. A call that began and ended in the same millisecond is `at 4.201
+ * s`, and an indeterminate call is `invoked at 4.201 s`.
+ */
 export function formatCallTimes({ process, invocation, completion, type }: Call): string {
   const start = formatSeconds(invocation.timeNs);
-  const times =
-    type === "info" ? `invoked at ${start} s` : `${start} to ${formatSeconds(completion.timeNs)} s`;
+  const end = formatSeconds(completion.timeNs);
+  const span = start === end ? `at ${start} s` : `${start} to ${end} s`;
+  const times = type === "info" ? `invoked at ${start} s` : span;
   return `${formatProcess(process)}, ${times}`;
 }
 

@@ -32,7 +32,7 @@ export function printable(text: string): string {
 }
 
 /** A list shows at most this many items, followed by a count of the rest. */
-const MAX_LISTED_ITEMS = 8;
+export const MAX_LISTED_ITEMS = 8;
 
 /** Joins items into an English list, such as "a, b and c". A long list ends with "and 3 more". */
 export function formatList(items: readonly string[], conjunction = "and"): string {
@@ -72,6 +72,12 @@ export function toSentence(text: string, nodes: readonly string[]): string {
 
 export function pluralize(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
+}
+
+/** Formats a duration to two significant digits, such as "250 ms" or "8 s". */
+export function formatDuration(durationMs: number): string {
+  const roundedMs = Number(durationMs.toPrecision(2));
+  return roundedMs < 1000 ? `${roundedMs} ms` : `${roundedMs / 1000} s`;
 }
 
 /** Formats a count as "never", "once", "twice", "3 times" and so on. */

@@ -63,8 +63,7 @@ export const NO_VERDICT_HEADLINES = {
     "The test did not finish, so there is no verdict. It is still running, was killed, or ran out of disk space.",
 } as const;
 
-const NO_SERVER_MESSAGES =
-  "the nodes sent each other no messages, so each knows only what its own clients sent it";
+const NO_SERVER_MESSAGES = "the nodes sent each other no messages";
 
 /**
  * Nodes that are missing the same values are listed as one group. At most this many groups are
@@ -173,7 +172,7 @@ function validHeadline(verdict: Verdict): Headline {
  * valid because a missing value does not always count as lost. Even so, the usual headline, "no
  * values lost", would be misleading.
  */
-function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
+function missingHeadline({ maelstromValidity }: Verdict, values: ValuesVerdict): Headline {
   const nodes = values.missing.map(({ node }) => node);
   const byKey = new Map(
     values.missing.flatMap(({ values }) => values.map((value) => [toMapKey(value), value])),
@@ -181,14 +180,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
   const missing = [...byKey.values()].toSorted(compare);
   const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);
   const noun = missing.length === 1 ? "value" : isSameEverywhere ? "values" : "some of the values";
-  // A killed node may have received the value and then lost it, so "never received" could be false.
-  const wasKilled = faults.some(
-    (fault) =>
-      fault.kind === "kill" &&
-      nodes.some((node) => typeof node === "number" || fault.nodes.includes(node)),
-  );
-  const verb = wasKilled ? "ended without" : "never received";
-  const text = `${formatNodes(nodes)} ${verb} ${noun} ${formatRanges(missing)}`;
+  const text = `${formatNodes(nodes)} ended without ${noun} ${formatRanges(missing)}`;
   return maelstromValidity === true
     ? { title: "Valid by Maelstrom's rules", text: `${text}.` }
     : { title: "Valid", text: `${text}, which does not count as a loss.` };

@@ -94,10 +94,7 @@ type Range = readonly [low: bigint, high: bigint];
 
 /** Checks the final reads. Throws a HistoryError if the value of an add is not an integer. */
 function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
-  // Like Maelstrom, ignore adds that never completed.
-  const adds = calls.filter(
-    (call) => call.completion.f === "add" && isCompleted(call) && call.type !== "fail",
-  );
+  const adds = countedAdds(calls);
   const acceptable = acceptableTotals(adds);
   const finalReads = calls.filter(({ type, completion }) => type === "ok" && completion.isFinal);
   const wrong = finalReads.filter(({ completion: { value } }) => {
@@ -120,6 +117,13 @@ function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
         acceptable: new EdnList(acceptable.map((range) => range.map(fromJson))),
       }),
   };
+}
+
+/** The adds that may have taken effect. Like Maelstrom, this ignores adds that never completed. */
+function countedAdds(calls: readonly Call[]): readonly Call[] {
+  return calls.filter(
+    (call) => call.completion.f === "add" && isCompleted(call) && call.type !== "fail",
+  );
 }
 
 function parseDelta({ completion }: Call): bigint {
@@ -168,6 +172,15 @@ function contains(ranges: readonly Range[], total: bigint): boolean {
   return ranges.some(([low, high]) => low <= total && total <= high);
 }
 
+/** For example, "3", "0 or 1" or "0 to 4 or 9". */
+function formatTotals(ranges: readonly Range[]): string {
+  const totals = ranges.flatMap(([low, high]) => {
+    if (low === high) return `${low}`;
+    return high === low + 1n ? [`${low}`, `${high}`] : `${low} to ${high}`;
+  });
+  return formatList(totals, "or");
+}
+
 /** Explains the incorrect final reads, grouped by the value they returned. */
 function explainWrongReads(
   wrong: readonly Call[],
@@ -175,7 +188,6 @@ function explainWrongReads(
   acceptable: readonly Range[],
   staleReads: readonly StaleRead[],
 ): Reason[] {
-  const totals = acceptable.map(([low, high]) => (low === high ? `${low}` : `${low} to ${high}`));
   const addsByNode = Map.groupBy(adds, ({ node }) => formatNode(node));
   const byValue = Map.groupBy(wrong, ({ completion }) => toMapKey(completion.value));
   const details = [...byValue.values()].flatMap((reads): Reason[] => {
@@ -195,7 +207,7 @@ function explainWrongReads(
       }),
     ];
   });
-  return [{ text: `expected a final value of ${formatList(totals, "or")}` }, ...details];
+  return [{ text: `expected a final value of ${formatTotals(acceptable)}` }, ...details];
 }
 
 /**
@@ -230,14 +242,12 @@ function counterFailures({ reasons }: WorkloadVerdict, { calls }: FailureContext
   const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
   const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
   const highest = sumDeltas(adds.filter((add) => Number(add.invocation.value) > 0));
-  const indeterminate = adds.filter(({ type }) => type === "info").length;
-  const margin =
-    indeterminate > 0 ? ` plus any of ${pluralize(indeterminate, "indeterminate add")}` : "";
+  const totals = formatTotals(acceptableTotals(countedAdds(calls)));
   const wrongReads = new Set(reasons.flatMap((reason) => reason.calls ?? []));
   return [...wrongReads]
     .filter(({ completion }) => completion.isFinal)
     .map(({ node, completion }): Failure => {
-      const text = `${formatNode(node)} read ${formatValue(completion.value)}, expected ${expected}${margin}`;
+      const text = `${formatNode(node)} read ${formatValue(completion.value)}, expected ${totals}`;
       const details = { text, node: formatNode(node), value: expected, invokedMs: [] };
       return Number(completion.value) > highest
         ? { kind: "safety", type: "overcount", title: "counter too high", ...details }

@@ -25,7 +25,7 @@ import {
 } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type Random } from "../run/random.ts";
-import { formatList, formatValue, pluralize } from "../history/text.ts";
+import { formatList, formatValue, MAX_LISTED_ITEMS, pluralize } from "../history/text.ts";
 import { completionToEdn, type Call, formatNode, formatCallTimes } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { mergeValidity, validityToEdn } from "../checkers/validity.ts";
@@ -312,23 +312,28 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   const setters = possible.flatMap((value) => past.findLast((op) => setsValue(value, op)) ?? []);
   if (setters.length > 0)
     sentences.push(`The value was set by ${formatList(setters.map(describeOperation), "or")}.`);
-  const rejected = failed.findLast((op) => op.invoked < completion.index && setsValue(needed, op));
-  if (!couldHoldNeeded && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
-    const error = formatValue(rejected.completion.error ?? null);
-    sentences.push(
-      `Only the ${describeOperation(rejected)} could explain that reply, but that operation failed with ${error} and must not take effect.`,
-    );
-  }
-  const concurrent = past.filter(
-    (op) => !setters.includes(op) && (op.completed ?? Infinity) > wrong.invoked,
+  const isUnexplained = !couldHoldNeeded && !changes.some((op) => setsValue(needed, op));
+  const rejected = failed.filter(
+    (op) => isUnexplained && op.invoked < completion.index && setsValue(needed, op),
   );
+  if (rejected.length > 0) sentences.push(describeRejected(rejected));
+  const concurrent = past
+    .filter((op) => !setters.includes(op) && (op.completed ?? Infinity) > wrong.invoked)
+    .toReversed();
   if (concurrent.length > 0) {
-    sentences.push(
-      `Concurrent operations: ${formatList(concurrent.toReversed().map(describeOperation))}.`,
-    );
+    sentences.push(`Concurrent operations: ${formatList(concurrent.map(describeOperation))}.`);
   }
   const source = past.findLast((op) => setsValue(needed, op));
-  return [{ text: sentences.join(" "), calls: [...(source ? [source] : []), ...setters, wrong] }];
+  const named = [setters, rejected, concurrent].flatMap((list) => list.slice(0, MAX_LISTED_ITEMS));
+  return [{ text: sentences.join(" "), calls: [...(source ? [source] : []), ...named, wrong] }];
+}
+
+/** Describes the failed operations that alone would have set the value that a reply needs. */
+function describeRejected(rejected: readonly KeyOperation[]): string {
+  const operations = formatList(rejected.map(describeOperation), "or");
+  const errors = new Set(rejected.map(({ completion }) => formatValue(completion.error ?? null)));
+  const subject = rejected.length === 1 ? "that operation" : "each of them";
+  return `Only the ${operations} could explain that reply, but ${subject} failed with ${formatList([...errors], "or")} and must not take effect.`;
 }
 
 /** True if the operation sets the register to `value`. */

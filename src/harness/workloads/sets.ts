@@ -108,7 +108,7 @@ function setFailures({ values }: WorkloadVerdict, { calls, isDurable }: FailureC
   };
   return [
     ...values.phantoms.map((value): Failure => {
-      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
+      const text = `A read returned value ${formatValue(value)}, which no client had added`;
       return { kind: "safety", type: "phantom", title: "phantom value", text, ...about(value) };
     }),
     ...values.duplicates.map(([value, count]): Failure => {

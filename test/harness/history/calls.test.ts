@@ -4,6 +4,7 @@ import { HistoryError, type Operation } from "../../../src/harness/history/histo
 import {
   pairCalls,
   inferConcurrency,
+  formatCallTimes,
   formatProcess,
   scenarioProcess,
 } from "../../../src/harness/history/calls.ts";
@@ -109,4 +110,10 @@ describe("inferConcurrency", () => {
     });
     expect(inferConcurrency(operations)).toBe(count);
   });
+});
+
+test("a call that took less than a millisecond has one time instead of a range", () => {
+  const history = parseShorthand("0 invoke read nil\n0 ok read 1");
+  const instant = history.map((operation) => ({ ...operation, timeNs: 90e6 }));
+  expect(pairCalls(instant).map(formatCallTimes)).toEqual(["process 0, at 0.090 s"]);
 });

@@ -244,19 +244,13 @@ describe("the headline of a valid run with values missing from a final read", ()
   }
 
   test.each([
-    ["1", "0 1", "n1 never received value 0"],
-    ["", "", "n1, n2 never received values 0–1"],
-    ["0", "1", "n1, n2 never received some of the values 0–1"],
+    ["1", "0 1", "n1 ended without value 0"],
+    ["", "", "n1, n2 ended without values 0–1"],
+    ["0", "1", "n1, n2 ended without some of the values 0–1"],
   ])(
     "names the nodes and the missing values when n1 reads [%s] and n2 reads [%s]",
     (n1, n2, text) => {
       expect(headline(n1, n2)).toBe(`Valid by Maelstrom's rules: ${text}.`);
     },
   );
-
-  test("does not claim that a killed node never received the value", () => {
-    expect(headline("1", "0 1", 'n info kill ["n1"]\nn info kill {"n1" :killed}')).toEndWith(
-      "n1 ended without value 0.",
-    );
-  });
 });

@@ -264,8 +264,7 @@ function caveatsAfterKill(completion: string): readonly string[] {
 }
 
 describe("reasons and caveats", () => {
-  const NO_SERVER_MESSAGES =
-    "the nodes sent each other no messages, so each knows only what its own clients sent it";
+  const NO_SERVER_MESSAGES = "the nodes sent each other no messages";
 
   test("lists the workload's findings before missed targets", () => {
     const builder = history().broadcast(0).read(0, 0, 7).read().fail("broadcast").read(0);

@@ -112,6 +112,19 @@ describe("the lin-kv checker", () => {
     ]);
   });
 
+  test("cites and links every failed write that could explain the value", () => {
+    const history = parseShorthand(`
+      1 invoke write [2 3]
+      1 fail write [2 3] | :error [:abort "no"]
+      2 invoke write [2 3]
+      2 fail write [2 3] | :error [:abort "no"]
+      0 invoke read [2 nil]
+      0 ok read [2 3]`);
+    const [reason] = checkWorkload("lin-kv", history).reasons;
+    expect(reason?.text).toContain("0.001 s) or write 3 at");
+    expect(reason?.calls?.map(({ process }) => process)).toEqual([1, 2, 0]);
+  });
+
   test("adds a caveat if the history is linearizable but no cas found its expected value", () => {
     const [unmatched, refused] = [":precondition-failed", ":not-supported"].map((error) => {
       const history = parseShorthand(`

@@ -232,7 +232,7 @@ export function* findUnseen(
       if (first !== undefined) {
         return (
           `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
-          `so the most recent messages went unseen: ${formatList(keys)}.`
+          `and no other poll returned ${formatList(keys)}.`
         );
       }
       const [earliest] = sent;

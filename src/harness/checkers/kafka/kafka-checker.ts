@@ -145,7 +145,7 @@ function findOffsetShift(
   return {
     messages: shifted.map(({ message }) => message),
     text:
-      `Every message was polled at an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
+      `Every polled message had an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
       `than the offset that its send returned. The first is ${formatMessage(message)}: ${formatCaller(send)} sent it and got offset ${sent}, ` +
       `and ${formatCaller(poll)} polled it at offset ${polled}.`,
   };

@@ -232,7 +232,7 @@ describe("anomaly descriptions", () => {
       `),
     );
     expect(reasonTexts({ reasons })).toEqual([
-      "Every message was polled at an offset 1 lower than the offset that its send returned. The first is message 1 of " +
+      "Every polled message had an offset 1 lower than the offset that its send returned. The first is message 1 of " +
         'key "k": process 0 on n0 at 0.000 s sent it and got offset 1, and process 1 on n1 at ' +
         "0.008 s polled it at offset 0.",
     ]);
@@ -252,8 +252,8 @@ describe("anomaly descriptions", () => {
       `),
     );
     expect(reasonTexts({ reasons })).toEqual([
-      "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), so the most recent messages " +
-        'went unseen: message 1 of key "k".',
+      "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), and no other poll " +
+        'returned message 1 of key "k".',
     ]);
   });
 

@@ -206,7 +206,7 @@ describe("a value missing from a final read", () => {
     expect(verdict.validity).toBe(true);
     expect(resultField(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
     const { headline, reasons, caveats } = summarizeVerdict(verdict);
-    expect(headline).toBe("Valid by Maelstrom's rules: n1 never received value 7.");
+    expect(headline).toBe("Valid by Maelstrom's rules: n1 ended without value 7.");
     expect(reasons).toEqual([]);
     expect(caveats).toEqual([
       "missing from the final reads: 7 on n1. Maelstrom counts a value as lost only if a read that lacks it began after every read that returned it",
@@ -230,9 +230,7 @@ describe("a value missing from a final read", () => {
 
   test("is blamed on a lack of communication if the nodes sent each other no messages", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
-    expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual([
-      "the nodes sent each other no messages, so each knows only what its own clients sent it",
-    ]);
+    expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual(["the nodes sent each other no messages"]);
   });
 
   test("is not reported if the history does not mark its final reads", () => {
