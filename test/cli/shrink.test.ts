@@ -20,9 +20,7 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
 
   const { exitCode, stdout } = await runEddy("", ["shrink", store], { env: { TMPDIR } });
   expect(exitCode).toBe(0);
-  expect(stdout).toContain(
-    "\nn0 sent value 0 to n1 once. That message was dropped and never resent.\n",
-  );
+  expect(stdout).toContain("\nn0 sent value 0 to n1 once, ");
   expect(stdout).toContain("reproduced in real time");
   expect(stdout).toContain(" play --open '#strategy=relay&nodes=2&");
   expect(readdirSync(TMPDIR)).toEqual([]);

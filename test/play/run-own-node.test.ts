@@ -141,7 +141,7 @@ test("shrinks a failed run, reloads the node after an edit, and reports an error
   expect(offersShrinking(own, failed)).toBe(true);
   const shrunk = (await shrink(url, failed))?.shrunk;
   expect(shrunk).toMatchObject({
-    cause: expect.stringContaining("never forwarded"),
+    cause: expect.stringContaining("sent nothing to its peers"),
     clock: "virtual",
   });
   const { experiment } = parseFragment(shrunk?.fragment ?? "");

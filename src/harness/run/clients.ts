@@ -270,7 +270,7 @@ export class RequestError extends Error {
  * names for one code. A `Map` keeps the last entry for a key, so the entries are reversed to keep
  * the first name.
  */
-const ERROR_NAMES: ReadonlyMap<unknown, string> = new Map(
+export const ERROR_NAMES: ReadonlyMap<unknown, string> = new Map(
   Object.entries(ErrorCode)
     .toReversed()
     .map(([name, code]) => [code, kebabCase(name)]),

@@ -14,6 +14,7 @@ export interface Exchange {
   deliveryIndex?: number;
   isDropped?: boolean;
   reply?: PacketContent;
+  isReplyDropped?: boolean;
   /** For a client's request: the messages that the node sent while handling it. */
   readonly caused: Exchange[];
 }
@@ -50,6 +51,7 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
       if (origin !== undefined) origins.set(sent, origin);
     } else if (type === "drop") {
       if (exchange !== undefined) exchange.isDropped = true;
+      else if (answered !== undefined) answered.isReplyDropped = true;
     } else {
       if (exchange !== undefined) exchange.deliveryIndex ??= index;
       if (exchange !== undefined && isClient(src))
@@ -59,6 +61,12 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
     }
   }
   return [...byPacketId.values()];
+}
+
+export function isErrorReply(
+  reply: PacketContent | undefined,
+): reply is PacketContent & { readonly type: "error" } {
+  return reply?.["type"] === "error";
 }
 
 /**

@@ -4,8 +4,11 @@
  * the recorded messages prove what the cause was.
  */
 
+import { isClient } from "../../node/message.ts";
 import { toSentence } from "../history/text.ts";
 import { type Trial } from "../pool/pool.ts";
+import { type Recording } from "../run/recording.ts";
+import { formatTimeline, type Explanation } from "../verdict/explanation.ts";
 import { isSetPlan } from "./edits.ts";
 import { findExchanges } from "./exchanges.ts";
 import { type Failure } from "../workloads/failure.ts";
@@ -13,15 +16,11 @@ import { hasFinalPhase } from "./plan.ts";
 import { PROBE_OFFSET, type FailedAttempt, type Minimal } from "./search.ts";
 import { serviceCause } from "./service-cause.ts";
 import { setCause } from "./set-cause.ts";
-import { formatTimeline } from "./timeline.ts";
+import { buildTimeline } from "./timeline.ts";
 
-export interface Explanation {
-  /** The run that is explained. */
+export interface ExplainedRun extends Pick<Explanation, "title" | "cause"> {
+  /** The run that is explained. Its facts include the explanation, so that it is stored too. */
   readonly shown: FailedAttempt<Trial>;
-  /** A short noun phrase that names the failure, such as "lost update". */
-  readonly title: string;
-  /** The cause of the failure. Empty unless the messages prove what the cause was. */
-  readonly cause: string;
   /** The steps, the failure and the cause. */
   readonly paragraphs: readonly string[];
 }
@@ -32,23 +31,36 @@ export interface Explanation {
  */
 const MAX_ENDING_LENGTH = 64;
 
-export function explain(minimal: Minimal<Trial>): Explanation {
+export function explain(minimal: Minimal<Trial>): ExplainedRun {
   const shown = pickShown(minimal);
+  const explanation = explainAttempt(minimal, shown);
+  const { title, rows, symptom, cause } = explanation;
+  const trial = { ...shown.run, run: { ...shown.run.run, explanation } };
+  const paragraphs = [formatTimeline(rows), symptom, cause].filter((text) => text !== "");
+  return { shown: { ...shown, run: trial }, title, cause, paragraphs };
+}
+
+function explainAttempt(minimal: Minimal<Trial>, shown: FailedAttempt<Trial>): Explanation {
   const { plan, failure, run } = shown;
-  const exchanges = findExchanges(run.recording.events);
-  const proven = serviceCause(plan, exchanges, failure);
-  const cause = proven?.text ?? (isSetPlan(plan) ? explainSet(minimal, shown) : "");
+  const { events, omittedEvents } = run.recording;
+  const exchanges = findExchanges(events);
+  const proven = isComplete(run.recording) ? serviceCause(plan, exchanges, failure) : undefined;
   const fitsInTimeline =
     hasFinalPhase(plan.options.workload) &&
     failure.kind !== "crash" &&
     failure.text.length <= MAX_ENDING_LENGTH;
-  const timeline = formatTimeline(
-    { ...run.outcome, plan, exchanges },
-    fitsInTimeline ? failure.text : undefined,
-  );
-  const description = fitsInTimeline ? "" : toSentence(failure.text, plan.options.nodes);
-  const paragraphs = [timeline, description, cause].filter((text) => text !== "");
-  return { shown, title: proven?.title ?? failure.title, cause, paragraphs };
+  const observed = { ...run.outcome, plan, exchanges, omittedEvents };
+  return {
+    title: proven?.title ?? failure.title,
+    rows: buildTimeline(observed, fitsInTimeline ? failure : undefined),
+    symptom: fitsInTimeline ? "" : toSentence(failure.text, plan.options.nodes),
+    cause: proven?.text ?? (isSetPlan(plan) ? explainSet(minimal, shown) : ""),
+  };
+}
+
+/** Every cause rests on the absence of some message, which only a complete recording can show. */
+function isComplete({ omittedEvents }: Recording): boolean {
+  return omittedEvents === 0;
 }
 
 /**
@@ -78,10 +90,17 @@ function explainSet(
 ): string {
   const isTraceable =
     probes.some((probe) => probe.run === run) || typeof failure.value !== "number";
-  if (isTraceable) return setCause(run.recording.events, failure);
-  for (const probe of probes) {
-    const twin = probe.failures.find((other) => matchesProbeFailure(failure, other));
-    if (twin !== undefined) return setCause(probe.run.recording.events, twin, withoutProbeOffset);
+  if (isTraceable) return isComplete(run.recording) ? setCause(run.recording.events, failure) : "";
+  const twins = probes.flatMap(({ run: { recording }, failures }) => {
+    const twin = failures.find((other) => matchesProbeFailure(failure, other));
+    return twin !== undefined && isComplete(recording) ? { recording, failure: twin } : [];
+  });
+  const traffic = summarizeTraffic(run.recording);
+  const identical = twins.find(({ recording }) => summarizeTraffic(recording) === traffic);
+  const twin = identical ?? twins[0];
+  if (twin !== undefined) {
+    const cause = setCause(twin.recording.events, twin.failure, withoutProbeOffset);
+    return cause === "" || identical ? cause : `In a rerun of these steps, ${cause}`;
   }
   // No probe failed in the same way. If every rerun with the original values failed and no probe
   // failed at all, the failure depends on the values. That conclusion is unsafe if the failure
@@ -90,8 +109,17 @@ function explainSet(
   const isConclusive =
     !mayBeRace && failedCount > 1 && failedCount === rerunCount && probes.length > 1;
   return isConclusive && probes.every(({ failures }) => failures.length === 0)
-    ? "The failure depends on the values: it does not occur with values around 7 million."
+    ? "The failure depends on the values: it did not occur with values around 7 million."
     : "";
+}
+
+/** Equal for two runs in which the nodes sent, received and lost the same kinds of message. */
+function summarizeTraffic({ events }: Recording): string {
+  return events
+    .filter(({ src, dest }) => !isClient(src) && !isClient(dest))
+    .map(({ type, src, dest, content }) => JSON.stringify([type, src, dest, content["type"]]))
+    .toSorted()
+    .join();
 }
 
 function matchesProbeFailure(failure: Failure, { type, node, value }: Failure): boolean {

@@ -1,14 +1,16 @@
 /**
  * Explains a failure by examining the nodes' requests to Maelstrom's key-value services, such as
- * seq-kv. Three causes are recognised: a lost update, an add applied twice, and a stale read.
+ * seq-kv. The recognised causes are a lost update, an add applied twice, a rejected cas that was not
+ * retried, and a stale read.
  */
 
 import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
-import { excerpt, formatTimes } from "../history/text.ts";
+import { excerpt, formatDuration, formatTimes } from "../history/text.ts";
 import { getWorkload } from "../workloads/index.ts";
-import { type Exchange } from "./exchanges.ts";
+import { show } from "../workloads/requests.ts";
+import { isErrorReply, type Exchange } from "./exchanges.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { type Plan } from "./plan.ts";
 
@@ -73,7 +75,11 @@ export function serviceCause(
     return { title: "lost update", text };
   }
   if (miscount === undefined) return undefined;
-  return repeatedAdd(plan, accesses, miscount) ?? staleFinalRead(accesses, miscount);
+  return (
+    repeatedAdd(plan, accesses, miscount) ??
+    abandonedCas(exchanges, accesses, miscount) ??
+    staleFinalRead(accesses, miscount)
+  );
 }
 
 function findMiscount(
@@ -103,7 +109,7 @@ function findAccesses(exchanges: readonly Exchange[]): readonly Access[] {
       const { src: node, dest: service, content } = exchange.request;
       const { type } = content;
       if (type !== "read" && type !== "write" && type !== "cas") return [];
-      if (type !== "read" && exchange.reply?.["type"] === "error") return [];
+      if (type !== "read" && isErrorReply(exchange.reply)) return [];
       const key = JSON.stringify(content["key"] ?? null);
       const values = {
         read: exchange.reply?.["value"],
@@ -218,6 +224,41 @@ function repeatedAdd(
     ? ` The first ${first.type} had already succeeded, so it was not safe to retry.`
     : "";
   return { title: "add applied twice", text: applied + advice };
+}
+
+/**
+ * Detects that a node's last attempt to update a key was a rejected cas, and that the total stored
+ * under that key lacks exactly the amount that the cas would have added.
+ */
+function abandonedCas(
+  exchanges: readonly Exchange[],
+  accesses: readonly Access[],
+  { finalRead, expected }: Miscount,
+): Cause | undefined {
+  const lastUpdates = new Map<string, Exchange>();
+  for (const exchange of exchanges) {
+    const { src, dest, content } = exchange.request;
+    if (!isService(dest) || (content["type"] !== "cas" && content["type"] !== "write")) continue;
+    lastUpdates.set(JSON.stringify([src, dest, content["key"]]), exchange);
+  }
+  for (const { request, reply } of lastUpdates.values()) {
+    const { src: node, dest: service, content, timeMs } = request;
+    if (content["type"] !== "cas" || !isErrorReply(reply)) continue;
+    const key = JSON.stringify(content["key"] ?? null);
+    const stored = accesses.findLast(
+      (access) => access.type !== "read" && access.service === service && access.key === key,
+    );
+    const delta = Number(content["to"]) - Number(content["from"]);
+    const silenceMs = finalRead.request.timeMs - timeMs;
+    if (delta === 0 || delta !== expected - Number(stored?.value ?? 0) || silenceMs <= 0) continue;
+    const cas = `cas of ${excerpt(key)} from ${show(content["from"])} to ${show(content["to"])}`;
+    const text =
+      `${service} rejected ${node}'s ${cas}, and ${node} did not retry it in the ` +
+      `${formatDuration(silenceMs)} before the final read. The stored total lacks that change. ` +
+      "After a rejected cas, read the key and try again.";
+    return { title: "cas not retried", text };
+  }
+  return undefined;
 }
 
 /** Detects that stale reads from a service fully explain a counter's wrong final read. */

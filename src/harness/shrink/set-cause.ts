@@ -7,7 +7,7 @@ import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
 import { type Json } from "../history/edn.ts";
-import { excerpt, formatList } from "../history/text.ts";
+import { excerpt, formatDuration, formatList } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
 import { ADD_OPERATIONS } from "../workloads/index.ts";
 import { type NetworkEvent } from "../run/recording.ts";
@@ -45,8 +45,8 @@ export function setCause(
 }
 
 /**
- * If a node left a read unanswered, describes the last message that the node sent. Otherwise
- * returns an empty string.
+ * If a node has been silent since it received a read, describes the last message that the node
+ * sent. Otherwise returns an empty string.
  */
 function explainSilence(events: Events, node: string): string {
   const incarnation = sinceLastStart(events, node);
@@ -58,10 +58,11 @@ function explainSilence(events: Events, node: string): string {
   );
   const [first] = unanswered;
   const last = sent.at(-1);
-  if (!unanswered.some(({ content }) => content["type"] === "read") || !first || !last) return "";
+  const read = unanswered.findLast(({ content }) => content["type"] === "read");
+  if (!read || !first || !last || events.indexOf(last) > events.indexOf(read)) return "";
   return (
     `${node} sent nothing after its ${excerpt(`${last.content["type"]}`)} to ${describeEndpoint(last.dest)}. ` +
-    `It never replied to a client's ${first.content["type"]}.`
+    `When the run ended, it had not replied to a client's ${first.content["type"]}.`
   );
 }
 
@@ -86,16 +87,17 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
   if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
   const returned = `${node} returned value ${shown}`;
-  if (first === undefined) return `${returned}, but received no message that contains it.`;
+  if (first === undefined)
+    return `${returned}, but received no message from a peer that contains it.`;
   const source = describeEndpoint(first.src);
   if (type === "phantom") {
     return `${returned} after receiving this from ${source}:\n    ${excerpt(first.body)}`;
   }
-  if (second === undefined) return `${returned} twice, but received it only once, from ${source}.`;
+  if (second === undefined)
+    return `${returned} twice, but received only one message that contains it, from ${source}.`;
   const other = describeEndpoint(second.src);
   const sources = source === other ? `twice from ${source}` : `from ${source} and from ${other}`;
-  const apartMs = Number((second.timeMs - first.timeMs).toPrecision(2));
-  return `${node} received value ${shown} ${sources}, ${apartMs} ms apart.`;
+  return `${node} received value ${shown} ${sources}, ${formatDuration(second.timeMs - first.timeMs)} apart.`;
 }
 
 interface Loss {
@@ -106,10 +108,15 @@ interface Loss {
   readonly add: NetworkEvent;
 }
 
+/**
+ * Messages after the final read are irrelevant, and the run ends soon after it. Every statement is
+ * therefore limited to the time before that read: a retry may still have been pending.
+ */
 function explainLoss(events: Events, { node, value, add }: Loss, display: Display): string {
   const shown = excerpt(JSON.stringify(display(value)));
-  // Messages that arrived after the final read are irrelevant.
-  const before = events.slice(0, events.findLastIndex(isDelivery(node, "read")));
+  const finalRead = events.findLast(isDelivery(node, "read"));
+  if (finalRead === undefined) return "";
+  const before = events.slice(0, events.indexOf(finalRead));
   const carriers = before.filter(({ dest, content }) => isServer(dest) && carries(content, value));
   const toNode = carriers.filter(({ dest }) => dest === node);
   const delivered = receivedBy(node, toNode);
@@ -119,19 +126,25 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
     const reads = events.flatMap(({ type, src, content }) =>
       type === "send" && src === node && content["type"] === "read_ok" ? [valuesRead(content)] : [],
     );
+    const last = reads.at(-1);
+    // The value may have vanished from an earlier read and then come back.
+    if (last === undefined || last.includes(value)) return "";
     const earlier = reads.some((read) => read.includes(value)) ? " (an earlier read had it)" : "";
-    const last = excerpt(JSON.stringify(reads.at(-1)?.map(display) ?? []));
-    return `${node} received value ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${last}${earlier}.`;
+    const returned = excerpt(JSON.stringify(last.map(display)));
+    return `${node} received value ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${returned}${earlier}.`;
   }
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
-    const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, was then killed and lost the value`;
     // If no message between nodes visibly contains the value, the protocol might be encoding its
     // values. A peer could then have resent the value in a form that `carries` does not recognise.
     const mayBeEncoded =
       !carriers.some(({ src }) => !isClient(src)) &&
       receivedBy(node, incarnation).some(({ src }) => !isClient(src));
-    return mayBeEncoded ? "" : `${lost}, and never received it again.`;
+    if (mayBeEncoded) return "";
+    return (
+      `${node} received value ${shown} from ${describeEndpoint(forgotten.src)} and was then killed. ` +
+      "Between its restart and its final read, it received no message that contains the value."
+    );
   }
   const origin = add.dest;
   const atOrigin = sinceLastStart(before, origin);
@@ -141,26 +154,73 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   ) {
     const lacksTopology =
       before.some(isDelivery(origin, "topology")) && !atOrigin.some(isDelivery(origin, "topology"));
+    const silence = `sent nothing to its peers before ${node}'s final read`;
     return lacksTopology
-      ? `${origin} was killed, received no topology after restarting, and sent nothing to its peers.`
-      : `${origin} received value ${shown} from a client and never forwarded it.`;
+      ? `${origin} was killed, received no topology after restarting, and ${silence}.`
+      : `${origin} received value ${shown} from a client, but ${silence}, ${formatDuration(finalRead.timeMs - add.timeMs)} later.`;
   }
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
-    const receivers = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
+    const relayed = carriers.filter(({ src }) => isServer(src));
     // No message between nodes visibly contains the value. That does not prove that the value was
     // never sent, because the protocol might be encoding its values, for example as ranges.
-    if (receivers.length === 0) return "";
-    return `Value ${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
+    if (relayed.length === 0) return "";
+    const receivers = formatList([...new Set(relayed.map(({ dest }) => dest))]);
+    return `${listSenders(relayed)} sent value ${shown} to ${receivers}, but no message to ${node} contained it before ${node}'s final read.`;
   }
-  const isInFlight = !sent.every(({ id }) =>
-    toNode.some((event) => event.type === "drop" && event.id === id),
-  );
+  const dropped = new Set(toNode.filter(({ type }) => type === "drop").map(({ id }) => id));
+  const isInFlight = !sent.every(({ id }) => dropped.has(id));
   if (isInFlight) return "";
-  const senders = formatList([...new Set(sent.map(({ src }) => src))]);
-  const attempts =
-    sent.length === 1 ? "once. That message was" : `in ${sent.length} messages. All of them were`;
-  return `${senders} sent value ${shown} to ${node} ${attempts} dropped and never resent.`;
+  return describeAttempts(sent, `value ${shown} to ${node}`, finalRead);
+}
+
+function listSenders(events: Events): string {
+  return formatList([...new Set(events.map(({ src }) => src))]);
+}
+
+/** Describes attempts that were all dropped. `what` names the value and its destination. */
+function describeAttempts(attempts: Events, what: string, finalRead: NetworkEvent): string {
+  const senders = listSenders(attempts);
+  const times = attempts.map(({ timeMs }) => timeMs);
+  const silenceMs = finalRead.timeMs - (times.at(-1) ?? 0);
+  const lead = `${formatDuration(silenceMs)} before ${finalRead.dest}'s final read`;
+  if (attempts.length === 1)
+    return `${senders} sent ${what} once, ${lead}. That message was dropped.`;
+  const count = `${senders} made ${attempts.length} attempts to send ${what}`;
+  const fate = `All were dropped, and the last was ${lead}.`;
+  const hasOneSender = attempts.every(({ src }) => src === attempts[0]?.src);
+  const backoff = hasOneSender ? findBackoff(times) : undefined;
+  if (backoff === undefined) return `${count}. ${fate}`;
+  const { firstGapMs, lastGapMs, factor } = backoff;
+  const growth = Math.abs(factor - 2) < 0.1 ? "doubled" : "grew";
+  const gaps = `at intervals that ${growth} from ${formatDuration(firstGapMs)} to ${formatDuration(lastGapMs)}`;
+  // If the next attempt was overdue, the node may have given up, and a cap would not help.
+  const advice =
+    lastGapMs * factor > silenceMs
+      ? " At that rate, the next attempt would come after the read. Consider a cap on the backoff."
+      : "";
+  return `${count}, ${gaps}. ${fate}${advice}`;
+}
+
+interface Backoff {
+  readonly firstGapMs: number;
+  readonly lastGapMs: number;
+  /** The average ratio of a gap to the previous one. */
+  readonly factor: number;
+}
+
+/** Fewer growing gaps than this, or gaps that grow by a smaller factor, could be jitter. */
+const MIN_BACKOFF_GAPS = 3;
+const MIN_BACKOFF_FACTOR = 1.1;
+
+/** Returns undefined unless every gap between the times is clearly longer than the previous one. */
+function findBackoff(timesMs: readonly number[]): Backoff | undefined {
+  const gaps = timesMs.slice(1).map((timeMs, index) => timeMs - (timesMs[index] ?? 0));
+  const [firstGapMs = 0] = gaps;
+  const lastGapMs = gaps.at(-1) ?? 0;
+  const isGrowing = gaps.every((gap, index) => gap > (gaps[index - 1] ?? 0) * MIN_BACKOFF_FACTOR);
+  if (gaps.length < MIN_BACKOFF_GAPS || !isGrowing) return undefined;
+  return { firstGapMs, lastGapMs, factor: (lastGapMs / firstGapMs) ** (1 / (gaps.length - 1)) };
 }
 
 function receivedBy(node: string, events: Events): Events {

@@ -9,7 +9,7 @@ import { type Pool, type Trial } from "../pool/pool.ts";
 import { describeException } from "../run/logged-exceptions.ts";
 import { type RunSpec } from "../spec.ts";
 import { abortAfter } from "./deadline.ts";
-import { explain, type Explanation } from "./explain.ts";
+import { explain, type ExplainedRun } from "./explain.ts";
 import { failuresIn, isSameFailure, isTimeout } from "./failure.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { toSpec, withOptions, type Plan } from "./plan.ts";
@@ -88,7 +88,7 @@ export async function explainTrial(
   failure: Failure,
   pool: Pool,
   signal: AbortSignal,
-): Promise<Explanation> {
+): Promise<ExplainedRun> {
   const plan = planFromHistory(trial.history, trial.spec);
   const isRealTime = trial.spec.clock === "real";
   const probes = await Promise.all(

@@ -1,86 +1,108 @@
-/**
- * Formats a shrunk run as a table with one row per operation or fault. An operation's row also
- * lists the operation's effects, which are the service requests and other messages that it caused:
- *
- *        0 ms  n0  add 1   read sum → 0, write sum = 1
- *        0 ms  n1  add 2   read sum → 0, write sum = 2
- */
+/** Lists what happened in a shrunk run: its operations and faults, and the nodes' messages. */
 
-import { ErrorCode } from "../../node/errors.ts";
 import { isClient } from "../../node/message.ts";
-import { isService } from "../../node/services.ts";
-import { pairCalls, type Call } from "../history/calls.ts";
+import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
 import { isVector, toJson } from "../history/edn.ts";
-import { operationValue, type Operation } from "../history/history.ts";
+import { isClientOperation, operationValue } from "../history/history.ts";
+import { pluralize } from "../history/text.ts";
 import { formatAction } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
+import { type Outcome } from "../run/outcome.ts";
+import { type TimelineRow } from "../verdict/explanation.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
-import { describeKeyRequest, describeRequest, show, withResult } from "../workloads/requests.ts";
-import { type Exchange } from "./exchanges.ts";
+import { describeRequest, show } from "../workloads/requests.ts";
+import { describeEffects, describeErrorReply, withCount } from "./effects.ts";
+import { isErrorReply, type Exchange } from "./exchanges.ts";
 import { sortByTime, toSpec, type Plan, type PlannedOperation } from "./plan.ts";
 import { roleOf, toRequest } from "./requests.ts";
 
-export interface ObservedRun {
+export interface ObservedRun extends Pick<Outcome, "history" | "originMs" | "violations"> {
   readonly plan: Plan;
-  readonly history: readonly Operation[];
-  /** The time at which the history starts, on the clock that timestamps the network events. */
-  readonly originMs: number;
   readonly exchanges: readonly Exchange[];
+  /** The number of network events at the end of the run that `exchanges` does not cover. */
+  readonly omittedEvents: number;
 }
 
-interface Row {
-  /** The row's time, or Infinity for a row that describes the end of the run. */
-  readonly atMs: number;
-  readonly node: string;
-  readonly text: string;
-  readonly effects?: readonly string[];
-}
+type TimedRow = TimelineRow & { readonly atMs: number };
 
-const COLUMNS = 80;
-const MAX_ROWS = 40;
-const MAX_EFFECTS = 6;
-/**
- * Effects are listed beside their operations, unless some operation with effects has a text longer
- * than this. In that case, all effects are listed below their operations.
- */
-const MAX_INLINE_TEXT_LENGTH = 24;
+const MAX_STEP_ROWS = 40;
+const MAX_BACKGROUND_ROWS = 5;
+const NO_MESSAGES = { effects: [], messageIds: [] } as const;
 
-/**
- * Formats the table. `ending`, if given, becomes a last row that says what the final reads showed.
- */
-export function formatTimeline(run: ObservedRun, ending?: string): string {
-  const { plan, history } = run;
+/** `ending`, if given, becomes a last row that says what the final reads showed. */
+export function buildTimeline(run: ObservedRun, ending?: Failure): readonly TimelineRow[] {
+  const { plan, history, omittedEvents } = run;
   const { nodes, concurrency } = toSpec(plan);
   const calls = pairCalls(history, nodes, concurrency).toSorted(
     (a, b) => a.invocation.index - b.invocation.index,
   );
   const unmatched = calls.filter(({ invocation }) => !invocation.isFinal);
+  const finalCalls = calls.filter(({ invocation }) => invocation.isFinal);
   const requests = run.exchanges.filter(({ request }) => isClient(request.src));
-  const operations = plan.operations.slice(0, MAX_ROWS).map((operation): Row => {
+  const operations = plan.operations.slice(0, MAX_STEP_ROWS).map((operation) => {
     const call = takeCall(plan, unmatched, operation);
-    const clientLabel = operation.client === undefined ? "" : `${operation.client}: `;
-    const caused = call === undefined ? [] : takeRequests(run, requests, call);
-    return {
-      atMs: operation.atMs,
-      node: operation.node,
-      text: clientLabel + describeOperation(plan, operation.body, call),
-      effects: describeEffects(caused.flatMap((request) => request.caused)),
-    };
+    const sent = call === undefined ? [] : takeRequests(run, requests, call);
+    return operationRow(plan, operation, call, sent);
   });
-  const faults = plan.faults.map((fault) => ({
-    atMs: fault.atMs,
-    node: "",
-    text: formatAction(fault),
-  }));
-  const rows = sortByTime<Row>([...faults, ...operations]).slice(0, MAX_ROWS);
-  const omitted = plan.faults.length + plan.operations.length - rows.length;
-  const lastMs = rows.at(-1)?.atMs ?? 0;
-  return formatRows([
-    ...rows,
-    ...(omitted > 0 ? [{ atMs: lastMs, node: "", text: `… and ${omitted} more` }] : []),
-    ...finalPolls(plan, calls),
-    ...(ending === undefined ? [] : [{ atMs: Infinity, node: "", text: ending }]),
-  ]);
+  const faults = plan.faults.map((fault) => ({ atMs: fault.atMs, ...note(formatAction(fault)) }));
+  const steps = sortByTime<TimedRow>([...faults, ...operations]).slice(0, MAX_STEP_ROWS);
+  const omitted = plan.faults.length + plan.operations.length - steps.length;
+  if (omitted > 0) steps.push({ atMs: steps.at(-1)?.atMs ?? 0, ...note(`… and ${omitted} more`) });
+  const finals = finalCalls.map((call) => ({ call, sent: takeRequests(run, requests, call) }));
+  const unrecorded = `the messages of the last ${pluralize(omittedEvents, "event")} were not recorded`;
+  return [
+    ...sortByTime([...steps, ...backgroundRows(run)]),
+    ...(omittedEvents > 0 ? [note(unrecorded)] : []),
+    ...finalRows(plan, finals),
+    ...(ending === undefined ? [] : [endingRow(ending, finals)]),
+  ];
+}
+
+function note(text: string): Omit<TimelineRow, "atMs"> {
+  return { node: "", text, ...NO_MESSAGES };
+}
+
+function operationRow(
+  plan: Plan,
+  { atMs, node, client, body }: PlannedOperation,
+  call: Call | undefined,
+  sent: readonly Exchange[],
+): TimedRow {
+  const text = `${client === undefined ? "" : `${client}: `}${describeOperation(plan, body, call, sent)}`;
+  return { atMs, node, text, ...describeHandling(sent) };
+}
+
+/** The effects of a client's requests, and the IDs of both the requests and their effects. */
+function describeHandling(sent: readonly Exchange[]): Pick<TimelineRow, "effects" | "messageIds"> {
+  const caused = sent.flatMap((exchange) => exchange.caused);
+  const { effects, messageIds } = describeEffects(caused, { isBackground: false });
+  return { effects, messageIds: [...sent.map(({ request }) => request.id), ...messageIds] };
+}
+
+/**
+ * Returns a row per node for the requests that no client's request is known to have caused, such as
+ * those sent from a timer. A row has the time of its first request.
+ */
+function backgroundRows(run: ObservedRun): readonly TimedRow[] {
+  const { exchanges, history, originMs, violations } = run;
+  // A message after the last operation cannot affect the history, but it can still crash a node.
+  const lastOperationMs = originMs + (history.findLast(isClientOperation)?.timeNs ?? 0) / 1e6;
+  const endMs = violations.length > 0 ? Infinity : lastOperationMs;
+  const attributed = new Set(exchanges.flatMap(({ caused }) => caused));
+  const background = exchanges.filter((exchange) => {
+    const { src, dest, timeMs } = exchange.request;
+    const isInRange = timeMs >= originMs && timeMs <= endMs;
+    return isInRange && !isClient(src) && !isClient(dest) && !attributed.has(exchange);
+  });
+  const byNode = [...Map.groupBy(background, ({ request }) => request.src)];
+  return byNode.slice(0, MAX_BACKGROUND_ROWS + 1).map(([node, sent], index) => {
+    const atMs = Math.round((sent[0]?.request.timeMs ?? originMs) - originMs);
+    if (index < MAX_BACKGROUND_ROWS || byNode.length === index + 1) {
+      return { atMs, node, text: "also sent", ...describeEffects(sent, { isBackground: true }) };
+    }
+    return { atMs, ...note(`${byNode.length - index} more nodes also sent messages`) };
+  });
 }
 
 /**
@@ -127,95 +149,65 @@ function takeRequests(
   return [first, ...later];
 }
 
-/** Returns one row per node, showing the first successful final poll of that node. */
-function finalPolls(plan: Plan, calls: readonly Call[]): readonly Row[] {
+/** A final read or poll, with the requests that it sent. */
+interface FinalCall {
+  readonly call: Call;
+  readonly sent: readonly Exchange[];
+}
+
+/** Returns rows for each node's error replies to final calls, and its first successful final poll. */
+function finalRows(plan: Plan, finals: readonly FinalCall[]): readonly TimelineRow[] {
   const { workload } = plan.options;
-  const polls = calls.filter(
-    ({ type, invocation: { f, isFinal } }) =>
-      type === "ok" && isFinal && roleOf(workload, f) === "poll",
+  const shown = finals.filter(({ call: { type, invocation }, sent }) =>
+    type === "ok" ? roleOf(workload, invocation.f) === "poll" : findError(sent) !== undefined,
   );
-  return [...Map.groupBy(polls, ({ node }) => `${node}`)].flatMap(([node, [first]]) => {
+  const groups = Map.groupBy(shown, ({ call, sent }) =>
+    JSON.stringify([call.node, call.invocation.f, call.type, findError(sent)?.["code"]]),
+  );
+  return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const text = describeOperation(plan, toRequest(workload, first.invocation), first);
-    return { atMs: Infinity, node, text };
+    const { call, sent } = first;
+    const text = describeOperation(plan, toRequest(workload, call.invocation), call, sent);
+    return {
+      node: `${call.node}`,
+      text: withCount(text, call.type === "ok" ? 1 : 1 + others.length),
+      effects: [],
+      messageIds: describeHandling(sent).messageIds,
+    };
   });
 }
 
-function describeOperation(plan: Plan, body: PacketContent, call: Call | undefined): string {
+/** The row names the last final call of the node at fault, or of every node if there is none. */
+function endingRow({ text, node }: Failure, finals: readonly FinalCall[]): TimelineRow {
+  const last = new Map(
+    finals.filter(({ sent }) => sent.length > 0).map(({ call, sent }) => [call.node, sent]),
+  );
+  const named = node === undefined ? [...last.values()].flat() : (last.get(node) ?? []);
+  return { ...note(text), messageIds: describeHandling(named).messageIds };
+}
+
+function describeOperation(
+  plan: Plan,
+  body: PacketContent,
+  call: Call | undefined,
+  sent: readonly Exchange[],
+): string {
   const result = call?.type === "ok" ? toJson(operationValue(call.completion)) : undefined;
   const { requests } = getWorkload(plan.options.workload);
-  return (requests.describe?.(body, result) ?? describeRequest(body, result)) + describeError(call);
+  const request = requests.describe?.(body, result) ?? describeRequest(body, result);
+  const error = call && describeError(call, sent);
+  return error === undefined ? request : `${request} → ${error}`;
 }
 
-function describeError(call: Call | undefined): string {
-  const error = call?.completion.error;
-  if (error === undefined) return "";
-  const name = toJson((isVector(error) ? error[0] : error) ?? null);
-  return ` → ${name === "net-timeout" ? "timeout" : show(name)}`;
+function describeError(call: Call, sent: readonly Exchange[]): string | undefined {
+  const { error } = call.completion;
+  if (error === undefined) return undefined;
+  if (hasTimedOut(call)) return "timeout";
+  const reply = findError(sent);
+  if (reply !== undefined) return describeErrorReply(reply);
+  return show(toJson((isVector(error) ? error[0] : error) ?? null));
 }
 
-/**
- * Describes the messages that an operation caused. Identical messages, such as retransmissions, are
- * listed once with their count. Identical service requests are combined in this way only if they
- * are consecutive.
- */
-function describeEffects(caused: readonly Exchange[]): readonly string[] {
-  const effects: { readonly text: string; count: number }[] = [];
-  for (const exchange of caused) {
-    const text = describeExchange(exchange);
-    const same = isService(exchange.request.dest) ? effects.slice(-1) : effects;
-    const effect = same.find((other) => other.text === text);
-    if (effect === undefined) effects.push({ text, count: 1 });
-    else effect.count++;
-  }
-  const texts = effects.map(({ text, count }) => (count > 1 ? `${text} ×${count}` : text));
-  const omitted = texts.length - MAX_EFFECTS;
-  return omitted > 1 ? [...texts.slice(0, MAX_EFFECTS), `${omitted} more`] : texts;
-}
-
-function describeExchange({ request: { dest, content }, reply, isDropped }: Exchange): string {
-  const fate = isDropped ? " (dropped)" : "";
-  if (!isService(dest)) return `${show(content["type"] ?? "message")} to ${dest}${fate}`;
-  const request = "key" in content ? describeKeyRequest(content) : show(content["type"]);
-  if (reply === undefined) return request + fate;
-  if (reply["type"] === "error") {
-    return `${request} → ${reply["code"] === ErrorCode.preconditionFailed ? "failed" : "not found"}`;
-  }
-  return withResult(request, "value" in reply ? reply["value"] : reply["ts"]);
-}
-
-function formatRows(rows: readonly Row[]): string {
-  const timeWidth = widest(rows.map(({ atMs }) => (atMs === Infinity ? "end " : `${atMs} ms`)));
-  const nodeWidth = widest(rows.map(({ node }) => node));
-  const textWidth = widest(
-    rows.flatMap(({ text, effects = [] }) => (effects.length > 0 ? text : [])),
-  );
-  const lines = rows.flatMap(({ atMs, node, text, effects = [] }) => {
-    const time = atMs === Infinity ? "end ".padStart(timeWidth) : `${atMs} ms`.padStart(timeWidth);
-    const margin = `   ${time}  ${node.padEnd(nodeWidth)}  `;
-    if (effects.length === 0) return [margin + text];
-    if (textWidth <= MAX_INLINE_TEXT_LENGTH)
-      return fill(`${margin}${text.padEnd(textWidth)}   `, effects);
-    return [margin + text, ...fill(" ".repeat(margin.length + 2), effects)];
-  });
-  return lines.join("\n");
-}
-
-function widest(texts: readonly string[]): number {
-  return Math.max(0, ...texts.map(({ length }) => length));
-}
-
-/**
- * Lists the items after `heading`, separated by commas. Items that do not fit continue on further
- * lines, aligned with the first item.
- */
-function fill(heading: string, items: readonly string[]): readonly string[] {
-  const lines: string[] = [];
-  let line = heading + items[0];
-  for (const item of items.slice(1)) {
-    const fits = line.length + item.length + 3 <= COLUMNS;
-    if (!fits) lines.push(`${line},`);
-    line = fits ? `${line}, ${item}` : " ".repeat(heading.length) + item;
-  }
-  return [...lines, line];
+function findError(sent: readonly Exchange[]): PacketContent | undefined {
+  return sent.map(({ reply }) => reply).find(isErrorReply);
 }

@@ -3,6 +3,7 @@
 import { type Validity } from "../checkers/validity.ts";
 import { type Operation } from "../history/history.ts";
 import { type LoadTarget } from "../run/pace.ts";
+import { type Explanation } from "./explanation.ts";
 import {
   type NO_VERDICT_HEADLINES,
   type Summary,
@@ -43,6 +44,8 @@ export interface StoredRun {
   readonly repeat: string;
   /** The arguments of `repeat`, and the directory to run it in. Absent from older runs. */
   readonly test?: { readonly args: readonly string[]; readonly folder: string } | undefined;
+  /** Present if the run is the result of shrinking. It has no bearing on the verdict. */
+  readonly explanation?: Explanation | undefined;
 }
 
 /**

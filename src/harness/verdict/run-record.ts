@@ -18,7 +18,7 @@ import { ADD_OPERATIONS, getWorkload } from "../workloads/index.ts";
 
 /** A run as JSON-serialisable data. Times are in milliseconds since the start of the history. */
 export interface RunRecord
-  extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
+  extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs" | "explanation"> {
   /** The display name, usually the path of the run's directory. */
   readonly name: string;
   readonly settings: StoredRun["settings"];
@@ -163,6 +163,7 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
     nodes,
     isDurable,
     originMs: run.originMs,
+    explanation: run.explanation,
     stopped: run.end === "complete" ? undefined : reason,
     verdict: {
       validity: VALIDITIES[`${summary.validity}`],
@@ -199,7 +200,7 @@ export const NO_OBSERVATIONS: RunRecord["observations"] = {
 const VALIDITIES = { true: "valid", false: "invalid", unknown: "unknown", none: "none" } as const;
 
 function toReasonRecord({ calls = [], ...reason }: Reason): ReasonRecord {
-  const operations = calls.map(({ node, invocation }) => ({
+  const operations = [...new Set(calls)].map(({ node, invocation }) => ({
     f: invocation.f,
     node,
     startMs: invocation.timeNs / 1e6,

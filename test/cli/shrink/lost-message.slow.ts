@@ -40,7 +40,7 @@ test.skipIf(Bun.which("python3") === null)(
       /^Invalid: lost value \(shrunk from \d+ operations to 1, on 2 nodes\)$/u,
     );
     expect(steps).toMatch(/^ +0 ms +cut n0 from n1\n +0 ms +n0 +broadcast 0 /u);
-    expect(cause).toBe("n0 sent value 0 to n1 once. That message was dropped and never resent.");
+    expect(cause).toContain("n0 sent value 0 to n1 once, ");
   },
   180_000,
 );

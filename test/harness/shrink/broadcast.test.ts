@@ -35,14 +35,14 @@ describe("shrinking a buggy broadcast node", () => {
       "n1 is missing value 0",
       2,
       CUT,
-      "n0 sent value 0 to n1 once. That message was dropped",
+      "n0 sent value 0 to n1 once, 11 s before n1's final read. That message was dropped",
     ],
     [
       "retry-limit",
       "n1 is missing value 0",
       2,
       CUT,
-      "n0 sent value 0 to n1 in 3 messages. All of them",
+      "n0 made 3 attempts to send value 0 to n1. All were dropped",
     ],
     [
       "lost-update",
@@ -70,7 +70,7 @@ describe("shrinking a buggy broadcast node", () => {
       "n0 is missing value 0",
       2,
       "0s broadcast 0 at n1",
-      "n1 received value 0 from a client and never forwarded it.",
+      "n1 received value 0 from a client, but sent nothing to its peers before n0's final read",
     ],
     ["falsy-zero", "n0 is missing value 0", 1, ONE_BROADCAST, "The failure depends on the values"],
     [
@@ -78,7 +78,7 @@ describe("shrinking a buggy broadcast node", () => {
       "n0 did not reply to the final read",
       2,
       CUT,
-      "n0 sent nothing after its gossip to n1. It never replied to a client's broadcast.",
+      "n0 sent nothing after its gossip to n1. When the run ended, it had not replied to a client's broadcast.",
     ],
   ])("finds the minimal run for the %s bug", async (bug, text, nodeCount, scenario, cause) => {
     // A lost update needs two overlapping broadcasts, which are rare at the low rate of `LOAD`.
@@ -93,7 +93,7 @@ describe("shrinking a buggy broadcast node", () => {
       "n1 is missing value 0",
       2,
       "0s kill n0; 0s restart n0; 500ms broadcast 0 at n0",
-      "n0 was killed, received no topology after restarting, and sent nothing to its peers.",
+      "n0 was killed, received no topology after restarting, and sent nothing to its peers before n1's final read.",
     ]);
   });
 
@@ -105,7 +105,7 @@ describe("shrinking a buggy broadcast node", () => {
     ];
     const { cause } = await shrink(args, "value-in-ack");
     expect(cause).toBe(
-      "n0 received value 0 from a client, was then killed and lost the value, and never received it again.",
+      "n0 received value 0 from a client and was then killed. Between its restart and its final read, it received no message that contains the value.",
     );
   });
 
@@ -127,7 +127,7 @@ describe("shrinking a buggy broadcast node", () => {
 
   test("quotes the message that a phantom value came from", async () => {
     expect(summarize(await shrink(LOAD, "stores-msg-id"))).toEqual([
-      "A read returned value 1, which was never broadcast",
+      "A read returned value 1, which no client had added",
       2,
       "0s broadcast 7000000 at n0",
       'n1 returned value 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',

@@ -42,8 +42,9 @@ function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Ca
   const value = deltas.reduce((sum, delta) => sum + delta);
   const type = total > value ? "overcount" : "wrong-total";
   const finalRead = exchange("c1", "n0", { type: "read" }, { type: "read_ok", value: total });
+  const later = { ...finalRead, request: { ...finalRead.request, timeMs: 1000 } };
   const failure = { ...FAILURE, type, node: "n0", value };
-  return serviceCause(makePlan("g-counter", deltas), [...accesses, finalRead], failure);
+  return serviceCause(makePlan("g-counter", deltas), [...accesses, later], failure);
 }
 
 describe("the cause of a wrong counter total", () => {
@@ -64,6 +65,15 @@ describe("the cause of a wrong counter total", () => {
     const twice = [write("n0", 1), write("n0", 2)];
     expect(explainTotal([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
     expect(explainTotal([1], 5, twice)).toBeUndefined();
+  });
+
+  test("is a rejected cas only if the node sent no later update and the stored total lacks its change", () => {
+    const cas = { type: "cas", key: "k", from: 0, to: 2 };
+    const rejected = exchange("n1", "lin-kv", cas, { type: "error", code: 22 });
+    const inFlight: Exchange = { request: rejected.request, caused: [] };
+    expect(explainTotal([1, 2], 1, [write("n0", 1), rejected])?.title).toBe("cas not retried");
+    expect(explainTotal([1, 2], 1, [write("n0", 1), rejected, inFlight])).toBeUndefined();
+    expect(explainTotal([1, 2], 1, [write("n0", 3), rejected])).toBeUndefined();
   });
 
   test("is not described as a retry if two different nodes applied the add", () => {

@@ -38,7 +38,7 @@ test("blames a dropped message rather than a kill if the killed node had already
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
   ];
   expect(setCause(events, MISSING)).toBe(
-    "n0 sent value 7001 to n1 once. That message was dropped and never resent.",
+    "n0 sent value 7001 to n1 once, 0 ms before n1's final read. That message was dropped.",
   );
 });
 
@@ -73,6 +73,55 @@ test("names no cause if a peer's message may have contained the lost value in an
     received("c3", "read"),
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" } as const,
   ];
-  expect(setCause([...restarted, ...finalRead], MISSING)).toEndWith("never received it again.");
+  expect(setCause([...restarted, ...finalRead], MISSING)).toContain("was then killed");
   expect(setCause([...restarted, received("n0", "bitmap"), ...finalRead], MISSING)).toBe("");
+});
+
+/** n0 sends the value to n1 at each of `timesMs`, in vain, and n1 is read at `readMs`. */
+function droppedAttempts(timesMs: readonly number[], readMs: number): readonly NetworkEvent[] {
+  const attempt = received("n0", "gossip", 7001);
+  return [
+    { ...received("c0", "init"), dest: "n0" },
+    { ...received("c1", "broadcast", 7001), dest: "n0" },
+    ...timesMs.flatMap((timeMs, id): NetworkEvent[] => [
+      { ...attempt, type: "send", id, timeMs },
+      { ...attempt, type: "drop", id, timeMs },
+    ]),
+    { ...received("c2", "read"), timeMs: readMs },
+    { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2", timeMs: readMs },
+  ];
+}
+
+test("suggests a cap on the backoff if the next retry was still pending at the final read", () => {
+  expect(setCause(droppedAttempts([0, 500, 1500, 3500], 6500), MISSING)).toBe(
+    "n0 made 4 attempts to send value 7001 to n1, at intervals that doubled from 500 ms to 2 s. " +
+      "All were dropped, and the last was 3 s before n1's final read. At that rate, the next " +
+      "attempt would come after the read. Consider a cap on the backoff.",
+  );
+});
+
+test.each([
+  ["the next retry was overdue", [0, 500, 1500, 3500], 9000],
+  ["the intervals were constant", [0, 1000, 2000, 3000], 3500],
+])("does not blame a backoff if %s", (_, timesMs, readMs) => {
+  expect(setCause(droppedAttempts(timesMs, readMs), MISSING)).toEndWith("before n1's final read.");
+});
+
+test("does not call a node silent if it kept sending after a read that it left unanswered", () => {
+  const heartbeat = { ...received("n1", "ping"), type: "send", src: "n1", dest: "n0" } as const;
+  const hang = { ...MISSING, kind: "hang" } as const;
+  const [init, read] = [received("n9", "init"), received("c1", "read")];
+  expect(setCause([init, heartbeat, read], hang)).toStartWith("n1 sent nothing after its ping");
+  expect(setCause([init, read, heartbeat], hang)).toBe("");
+});
+
+test("does not blame a final read that returned the value", () => {
+  const reply = { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2" } as const;
+  const events = [
+    received("c0", "init"),
+    received("c1", "broadcast", 7001),
+    received("c2", "read"),
+    { ...reply, content: { type: "read_ok", messages: [7001] } },
+  ];
+  expect(setCause(events, MISSING)).toBe("");
 });

@@ -1,0 +1,109 @@
+import { describe, expect, test } from "bun:test";
+import { ErrorCode, Node } from "eddy";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { type Trial } from "../../../src/harness/pool/pool.ts";
+import { explain } from "../../../src/harness/shrink/explain.ts";
+import { failuresIn } from "../../../src/harness/shrink/failure.ts";
+import { planFromHistory } from "../../../src/harness/shrink/recorded-plan.ts";
+import { buildTimeline } from "../../../src/harness/shrink/timeline.ts";
+import { findExchanges } from "../../../src/harness/shrink/exchanges.ts";
+import { type Explanation } from "../../../src/harness/verdict/explanation.ts";
+import { runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
+import { backgroundCounter, TWO_ADDS } from "./background-counter.ts";
+
+function run(args: string, scenario: string, node: NodeFactory): Promise<Trial> {
+  const options = `${args} --rate 0 --time-limit 1 --recovery 1 --seed 1`.split(" ");
+  return runTrial(parseSpec([...options, "--scenario", scenario]), node);
+}
+
+/** Explains a run as if it were the result of shrinking. */
+function explainTrial(trial: Trial): Explanation | undefined {
+  const failures = failuresIn(trial);
+  const [failure] = failures;
+  if (failure === undefined) throw new Error("The run did not fail");
+  const plan = planFromHistory(trial.history, trial.spec);
+  const shown = { plan, run: trial, failures, failure };
+  const counts = { rerunCount: 1, failedCount: 1 };
+  return explain({ shown, ...counts, probes: [], isDeterministic: true }).shown.run.run.explanation;
+}
+
+/** Each row as its node, its text and its effects. */
+function timeline(trial: Trial): readonly (readonly string[])[] {
+  const plan = planFromHistory(trial.history, trial.spec);
+  const exchanges = findExchanges(trial.recording.events);
+  const rows = buildTimeline({ ...trial.outcome, plan, exchanges, omittedEvents: 0 });
+  return rows.map(({ node, text, effects }) => [node, text, ...effects]);
+}
+
+/** A node that answers every request of these types with an error. */
+function failing(code: number, ...types: readonly string[]): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    for (const type of types)
+      node.on(type, (request) => node.reply(request, { type: "error", code }));
+    return node;
+  };
+}
+
+/** Never answers an add, and always reads 2. */
+const stuckCounter: NodeFactory = (host) => {
+  const node = new Node(host);
+  node.on("add", () => {});
+  node.on("read", (request) => node.reply(request, { type: "read_ok", value: 2 }));
+  return node;
+};
+
+function runCounter(): Promise<Trial> {
+  return run("-w g-counter --node-count 2", TWO_ADDS, backgroundCounter);
+}
+
+describe("a counter that updates its total from a timer", () => {
+  test("is shown with both cas requests, and the rejected one is the cause", async () => {
+    const explanation = explainTrial(await runCounter());
+    expect(explanation?.rows.flatMap(({ effects }) => effects)).toEqual([
+      "cas sum from 0 to 1",
+      "cas sum from 0 to 2 → error 22 (precondition-failed)",
+    ]);
+    expect(explanation?.cause).toStartWith(
+      `lin-kv rejected n1's cas of "sum" from 0 to 2, and n1 did not retry it in the 1.7 s before`,
+    );
+  });
+
+  test("gets no cause if the recording is truncated, because it could lack a retry", async () => {
+    const trial = await runCounter();
+    const explanation = explainTrial({
+      ...trial,
+      recording: { ...trial.recording, omittedEvents: 4 },
+    });
+    expect(explanation?.cause).toBe("");
+    expect(explanation?.rows.map(({ text }) => text)).toContain(
+      "the messages of the last 4 events were not recorded",
+    );
+  });
+});
+
+test("the timeline names the error replies to operations and to final reads", async () => {
+  const node = failing(ErrorCode.timeout, "add", "read");
+  const trial = await run(
+    "-w g-counter --node-count 1",
+    '0s ask n0 {"type":"add","delta":1}',
+    node,
+  );
+  expect(timeline(trial)).toEqual([
+    ["n0", "add 1 → error 0 (timeout)"],
+    ["n0", "read → error 0 (timeout)"],
+  ]);
+});
+
+test("a wrong total is compared with every total that indeterminate adds allow", async () => {
+  const trial = await run(
+    "-w g-counter --node-count 1",
+    '0s ask n0 {"type":"add","delta":1}',
+    stuckCounter,
+  );
+  expect(explainTrial(trial)?.rows.map(({ text }) => text)).toEqual([
+    "add 1 → timeout",
+    "n0 read 2, expected 0 or 1",
+  ]);
+});
