@@ -8,7 +8,8 @@ import {
   parentsAt,
 } from "../../src/view/run/cluster.ts";
 import { describeCluster, describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
-import { recordRun } from "../support/view-run.ts";
+import { makeRunView } from "../../src/view/run/run.ts";
+import { readEvents, recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
@@ -98,17 +99,24 @@ describe("describeTrace", () => {
     );
   });
 
+  test("does not say that a node missed a value if the journal is truncated", async () => {
+    const { record, events } = await recordRun({ ...GRID, scenario: [SENT] }, "local");
+    const journal = readEvents(events);
+    journal.addMissingEvents(1);
+    expect(describeTrace(makeRunView(record, journal), 7)).toStartWith("Value 7 was not seen on");
+  });
+
   test("explains why nodes missed the value", async () => {
     expect(await traceText({ scenario: [SENT] }, "local")).toBe(
-      "Only n1 received value 7: it was never forwarded.",
+      "Only n1 received value 7: it was not sent to n0, n2, n3 and n4 during the run.",
     );
     const cut = { atMs: 500, action: "cut", nodes: ["n0", "n1"], from: "rest" } as const;
     expect(await traceText({ scenario: [cut, SENT] }, "relay")).toBe(
-      "Only n0 and n1 received value 7: the message to n2 was dropped, and the value was not sent again.",
+      "Only n0 and n1 received value 7: the message to n2 was dropped, and the value was not sent again during the run.",
     );
     const laterCut = { atMs: 500, action: "cut", nodes: ["n0", "n1", "n2"], from: "rest" } as const;
     expect(await traceText({ scenario: [laterCut, SENT] }, "relay")).toBe(
-      "n3 and n4 never received value 7: the message to n3 was dropped, and the value was not sent again.",
+      "n3 and n4 never received value 7: the message to n3 was dropped, and the value was not sent again during the run.",
     );
     const kill = { atMs: 1500, action: "kill", nodes: ["n4"] } as const;
     expect(await traceText({ scenario: [SENT, kill] }, "relay")).toBe(

@@ -426,7 +426,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const page = await open(target);
     expect(await page.textContent("main")).toContain("need a readable journal.jsonl");
     expect(await page.textContent(".caption")).toBe(
-      "Only worker 2, worker 9 and worker 12 received value 1.",
+      "Value 1 was not seen on 22 of 25 nodes at the end.",
     );
     expect(await page.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
       "values",

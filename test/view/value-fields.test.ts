@@ -83,5 +83,7 @@ test("reports a node's values as uncertain if the viewer cannot decode the messa
 
 test("messages without a payload do not make a node's values uncertain", () => {
   const run = runWith({ msg_id: 1, seen: [] }, [0]);
-  expect(describeTrace(run, 1)).toBe("n1 never received value 1: it was never forwarded.");
+  expect(describeTrace(run, 1)).toBe(
+    "n1 never received value 1: it was not sent to n1 during the run.",
+  );
 });

@@ -150,7 +150,7 @@ export function describeMessage(message: Message): readonly string[] {
 /** Returns text such as "sent at 100 ms, received at 200 ms". */
 export function describeTiming({ sendMs, end, endMs }: Message): string {
   const sent = `sent at ${formatTime(sendMs)}`;
-  if (end === undefined) return `${sent}, never received`;
+  if (end === undefined) return `${sent}, no delivery recorded`;
   return `${sent}, ${end === "drop" ? "dropped" : "received"} at ${formatTime(endMs)}`;
 }
 
@@ -163,14 +163,22 @@ const MAX_LISTED_NODES = 8;
  */
 export function describeTrace(run: RunView, value: Value): string {
   const caveat = opaqueProtocolCaveat(run);
-  return caveat === undefined
+  if (caveat !== undefined) return `${describeSeenOn(run, value)} ${caveat}`;
+  const isEverywhere = holdersAt(run, value).size === run.nodes.length;
+  return isEverywhere || hasEveryMessage(run)
     ? describeSpread(run, value)
-    : `${describeSeenOn(run, value)} ${caveat}`;
+    : describeSeenOn(run, value);
+}
+
+/** Without every message between nodes, the viewer cannot tell that a node did not get a value. */
+function hasEveryMessage({ hasJournal, missingEvents, messages }: RunView): boolean {
+  const hasBodies = messages.every(({ kind, body }) => kind.isClient || body !== undefined);
+  return hasJournal && missingEvents === 0 && hasBodies;
 }
 
 /**
- * Describes where a value was observed. This is used when the viewer cannot decode some messages,
- * in which case the value may have spread further than the viewer can tell.
+ * Describes where a value was observed. This is used when the viewer lacks some messages or
+ * cannot decode them, in which case the value may have spread further than the viewer can tell.
  */
 function describeSeenOn(run: RunView, value: Value): string {
   const { nodes } = run;
@@ -217,21 +225,21 @@ function describeSpread(run: RunView, value: Value): string {
 
 /**
  * Returns a clause that explains why `nodes` never received a value, such as
- * ": it was never forwarded". Returns "" if the cause is unknown.
+ * ": it was still in flight when the run ended".
  */
 function explainMissedValue(run: RunView, value: Value, nodes: readonly string[]): string {
-  if (!run.hasJournal || run.missingEvents > 0) return "";
   const sent = run.messages.filter(
     ({ kind, values, dest }) => !kind.isClient && nodes.includes(dest) && values.includes(value),
   );
   if (sent.some(({ end }) => end === undefined))
     return ": it was still in flight when the run ended";
   const dropped = sent.filter(({ end }) => end === "drop");
-  if (dropped.length === 0) return ": it was never forwarded";
+  if (dropped.length === 0)
+    return `: it was not sent to ${formatGroup(nodes, run.nodes)} during the run`;
   const missed = nodes.filter((node) => dropped.some(({ dest }) => dest === node));
   const subject = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
   const verb = dropped.length === 1 ? "was" : "were";
-  return `: ${subject} to ${formatList(missed)} ${verb} dropped, and the value was not sent again`;
+  return `: ${subject} to ${formatList(missed)} ${verb} dropped, and the value was not sent again during the run`;
 }
 
 /**
