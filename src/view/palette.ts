@@ -61,6 +61,8 @@ const FIXED_COLOURS: ReadonlyMap<string, ColourName> = new Map([
   ["client read", "kind-5"],
   ["client init", "kind-6"],
   ["client topology", "kind-6"],
+  ["client error", "bad"],
+  ["node error", "bad"],
 ]);
 
 const ASSIGNABLE_COLOURS = [

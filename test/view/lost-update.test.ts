@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { type Body } from "../../src/view/run/carried-values.ts";
 import { lostUpdateMessages } from "../../src/view/run/lost-update.ts";
 import { makeRunView } from "../../src/view/run/run.ts";
+import { formatLabel } from "../../src/view/run/labels.ts";
 import { messagesForOperations } from "../../src/view/run/selection.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 import { exchange, type Sent } from "./exchange.ts";
@@ -57,4 +58,26 @@ test("an operation's messages include the service calls that its node made befor
   const run = makeRunView({ ...record, originMs: 0 }, readEvents(events));
   const messages = messagesForOperations(run, [{ f: "read", node: "n0", startMs: 0 }]);
   expect(messages.map(({ index }) => index)).toEqual([0, 3, 4, 5]);
+});
+
+test("two simultaneous operations both get their messages, including those to peers", async () => {
+  const { record } = await recordRun({ timeLimitSeconds: 0 }, "local");
+  const events = exchange([
+    ["c0", "n0", { type: "send", msg_id: 1 }],
+    ["c1", "n0", { type: "send", msg_id: 1 }],
+    ["n0", "n1", { type: "forward", msg_id: 1 }],
+    ["n1", "n0", { type: "error", in_reply_to: 1, code: 11 }],
+    ["n0", "c0", { type: "error", in_reply_to: 1, code: 1000 }],
+  ]).map((event) => Object.assign(event, { timeMs: 0 }));
+  const run = makeRunView({ ...record, originMs: 0 }, readEvents(events));
+  const send = { f: "send", node: "n0", startMs: 0 };
+  const messages = messagesForOperations(run, [send, send]);
+  expect(messages.map(formatLabel)).toEqual([
+    "send",
+    "send",
+    "forward",
+    "temporarily-unavailable",
+    "error 1000",
+  ]);
+  expect(messages.slice(-2).map(({ kind }) => kind.colour)).toEqual(["bad", "bad"]);
 });

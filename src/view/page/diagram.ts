@@ -261,11 +261,10 @@ export class Diagram {
    */
   #evenlySpacedEvents(messages: readonly Message[]): readonly number[] {
     const { run, view } = this.#state;
-    if (
-      !view.isEvenlySpaced &&
-      (view.hopMs >= MIN_SCALED_HOP_MS || messages.length > MAX_EVENLY_SPACED_MESSAGES)
-    )
-      return [];
+    // Pinned messages are often seconds apart, so drawn to scale they would bunch up too.
+    const wouldBunchUp = view.hopMs < MIN_SCALED_HOP_MS || view.pinnedMessages !== undefined;
+    const isAutomatic = wouldBunchUp && messages.length <= MAX_EVENLY_SPACED_MESSAGES;
+    if (!view.isEvenlySpaced && !isAutomatic) return [];
     const [fromMs, toMs] = view.range;
     const events = new Set(messages.flatMap(({ sendIndex, endIndex }) => [sendIndex, endIndex]));
     return [...events]

@@ -8,7 +8,7 @@ import { type RunRecord, type Suspects } from "../../harness/verdict/run-record.
 import { exceedsMessageLimit } from "../run/metrics.ts";
 import { type Message } from "../run/messages.ts";
 import { type RunView } from "../run/run.ts";
-import { messagesForReason } from "../run/selection.ts";
+import { messagesForExplanation, messagesForReason } from "../run/selection.ts";
 import { describeTrace } from "../run/descriptions.ts";
 import { findValue } from "../run/carried-values.ts";
 import { capitalise } from "../run/format.ts";
@@ -46,6 +46,8 @@ const MAX_FINAL_MESSAGES = 20;
 /**
  * Returns the messages that explain a failure, with a caption.
  *
+ * For a shrunk run, these are the messages that its explanation names.
+ *
  * For an aborted run, these are the last messages. If a node caused the abort, only the messages to
  * and from that node are included.
  *
@@ -54,20 +56,25 @@ const MAX_FINAL_MESSAGES = 20;
  * the opening line of `reasons[0]` next to the verdict, so the caption omits that line.
  */
 export function failureMessages(run: RunView): FailureMessages | undefined {
-  const { stopped, verdict } = run.record;
-  if (stopped !== undefined) {
-    const [name = ""] = run.faults.find(({ kind }) => kind === "stop")?.nodes ?? [];
-    const involved = run.messages.filter(
-      ({ src, dest }) => name === "" || src === name || dest === name,
-    );
-    const text = `The last messages${name && ` to and from ${name}`}.`;
-    return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
+  const { stopped, verdict, explanation } = run.record;
+  const last = stopped === undefined ? undefined : lastMessages(run);
+  if (explanation !== undefined) {
+    const named = new Set([...messagesForExplanation(run, explanation), ...(last?.messages ?? [])]);
+    if (named.size > 0) return { text: "", messages: run.messages.filter((one) => named.has(one)) };
   }
+  if (last !== undefined) return last;
   const candidates = verdict.reasons.values().map((reason, index): FailureMessages => {
     const caption = index === 0 ? reason.text.split("\n").slice(1).join("\n") : reason.text;
     return { text: capitalise(caption), messages: messagesForReason(run, reason) };
   });
   return candidates.find(({ messages }) => messages.length > 0);
+}
+
+function lastMessages({ faults, messages }: RunView): FailureMessages {
+  const [name = ""] = faults.find(({ kind }) => kind === "stop")?.nodes ?? [];
+  const involved = messages.filter(({ src, dest }) => name === "" || src === name || dest === name);
+  const text = `The last messages${name && ` to and from ${name}`}.`;
+  return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
 }
 
 /**
@@ -76,7 +83,8 @@ export function failureMessages(run: RunView): FailureMessages | undefined {
  */
 export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
-  const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
+  const isExplained = run.record.explanation !== undefined;
+  const anomalous = isExplained ? undefined : findValue(run, firstAnomalousValue(run.record) ?? "");
   const failure = failureMessages(run);
   const paragraph = element("p", { class: "caption", "aria-live": "polite" });
   const asLink = { class: "link" };
@@ -100,8 +108,8 @@ export function focusCaption(state: ViewerState): HTMLElement {
 }
 
 /**
- * Sets the initial view. For an aborted run, the view shows the last messages. Otherwise it traces
- * the first of these that exists:
+ * Sets the initial view. For a shrunk or aborted run, the view shows `failureMessages`. Otherwise it
+ * traces the first of these that exists:
  *
  * 1. An anomalous value.
  * 2. Any other suspect value, which is usually the one with the highest latency. This applies only
@@ -112,12 +120,14 @@ export function focusCaption(state: ViewerState): HTMLElement {
  */
 export function showInitialFocus(state: ViewerState): void {
   const { run } = state;
-  const { stopped, verdict, values } = run.record;
+  const { stopped, verdict, values, explanation } = run.record;
   const [suspects] =
     verdict.validity === "invalid" && !exceedsMessageLimit(run) ? verdict.suspects : [];
   const { texts } = values;
   const value = firstAnomalousValue(run.record) ?? suspects?.values[0] ?? texts[texts.length >> 1];
   const failure = failureMessages(run);
-  if (stopped === undefined && value !== undefined) state.trace(findValue(run, value));
+  const tracesValue = stopped === undefined && explanation === undefined;
+  if (tracesValue && value !== undefined) state.trace(findValue(run, value));
   else if (failure !== undefined) state.pinMessages(failure.messages);
+  if (explanation !== undefined) state.change({ isEvenlySpaced: true });
 }

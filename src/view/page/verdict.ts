@@ -8,6 +8,7 @@ import { messagesForReason } from "../run/selection.ts";
 import { capitalise, truncate } from "../run/format.ts";
 import { cycleDiagram } from "./cycle.ts";
 import { button, copyText, element } from "./dom.ts";
+import { explanationBox } from "./explanation.ts";
 import { type ViewerState } from "./state.ts";
 import { firstAnomalousValue } from "./focus.ts";
 import { findValue } from "../run/carried-values.ts";
@@ -35,21 +36,23 @@ function noOpFaultsBadge(): HTMLElement {
 }
 
 /**
- * Returns the first line of the error that aborted the run. If the run was not aborted, the line
- * comes from the first failure reason, or from the verdict's text if there are no failure reasons.
+ * Returns the title of a shrunk run's failure. For any other run, returns the first line of the
+ * error that aborted it, or else of the first failure reason, or else of the verdict's text.
  */
-function summaryLine({ stopped, verdict }: RunRecord): string {
+function summaryLine({ stopped, verdict, explanation }: RunRecord): string {
+  if (explanation !== undefined) return explanation.title.replace(/^./u, (c) => c.toUpperCase());
   const [reason] = verdict.reasons;
   const [line = ""] = (stopped ?? reason?.text ?? verdict.text).split("\n");
   return capitalise(line);
 }
 
 /**
- * Evidence to show next to the diagram. If the run exceeded its challenge's message limit, the
- * evidence is a breakdown of the messages. Otherwise, if a node failed, the evidence is that node's
- * final log lines.
+ * Evidence to show next to the diagram: a shrunk run's explanation, a breakdown of the messages if
+ * they exceeded the challenge's limit, or the final log lines of a node that failed.
  */
 export function evidence(run: RunView): readonly HTMLElement[] {
+  const { explanation } = run.record;
+  if (explanation !== undefined) return [explanationBox(explanation)];
   if (exceedsMessageLimit(run)) return [usageTable(run)];
   const [, ...lines] = run.record.stopped?.split("\n") ?? [];
   return lines.join("") === "" ? [] : [errorOutput(lines)];

@@ -120,10 +120,10 @@ const CHARACTER_WIDTH_PX = 5.2;
 const LABEL_HEIGHT_PX = 11;
 
 /**
- * With up to this many arrows, an arrow gets a label if the label fits along it. With more arrows,
- * an arrow must be longer than its label by a margin, to reduce clutter.
+ * With up to this many arrows, a label may be somewhat longer than its arrow. With more arrows, an
+ * arrow must be longer than its label by a margin, to reduce clutter.
  */
-const MAX_SPARSE_ARROWS = 12;
+const MAX_SPARSE_ARROWS = 30;
 
 /**
  * Labels each arrow that has space for a label. The label's centre is slightly nearer to the sender
@@ -134,7 +134,7 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.textAlign = "center";
   pen.textBaseline = "alphabetic";
   pen.fillStyle = colours.text;
-  const marginPx = arrows.length <= MAX_SPARSE_ARROWS ? 0 : 14;
+  const marginPx = arrows.length <= MAX_SPARSE_ARROWS ? -36 : 14;
   const placed: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x1, y1, x2, y2 } of arrows) {
     const dx = x2 - x1;
@@ -151,7 +151,9 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
       const across = Math.abs(offsetX * dy - offsetY * dx) / length;
       return along > (width + other.width) / 2 || across > LABEL_HEIGHT_PX;
     });
-    if (!isFree || length < width + marginPx) continue;
+    // The names of errors are long, and matter too much to leave out.
+    const fits = length >= width + marginPx || message.type === "error";
+    if (!isFree || !fits) continue;
     placed.push({ x, y, width });
     pen.save();
     pen.translate(x, y);

@@ -1,5 +1,6 @@
 /** Short message labels for the arrows in a diagram. */
 
+import { ERROR_NAMES } from "../../harness/run/clients.ts";
 import { type Message } from "./messages.ts";
 import { type Body } from "./carried-values.ts";
 import { truncate } from "./format.ts";
@@ -20,13 +21,15 @@ const PAYLOAD_KEYS = [
 /**
  * Returns a message's type, followed by the key and value in its body, if it has them:
  * "broadcast 7", "write 3 = 5" or "cas 3 = 4 → 5". A transaction is labelled with its operations
- * instead: "r 8, w 8 = 10".
+ * instead: "r 8, w 8 = 10". An error with a standard code is labelled with the code's name.
  */
 export function formatLabel({ type, body }: Message): string {
   const name = truncate(type) || "(no type)";
   if (body === undefined) return name;
   const content: Body = JSON.parse(body);
-  const { key, from, to, txn } = content;
+  const { key, from, to, txn, code } = content;
+  const errorName = type === "error" ? ERROR_NAMES.get(code) : undefined;
+  if (errorName !== undefined) return errorName;
   if (Array.isArray(txn)) return truncate(txn.map(formatMicroOperation).join(", "));
   // In eddy's gossip protocol, `ask` marks a push as a sync request and `re` marks it as the reply.
   if (type === "push")
@@ -35,19 +38,20 @@ export function formatLabel({ type, body }: Message): string {
     (json) => json !== undefined,
   );
   const value =
-    from === undefined ? formatScalar(payload) : `${formatScalar(from)} → ${formatScalar(to)}`;
-  const details = [formatScalar(key), value].filter((text) => text !== "");
+    from === undefined ? formatField(payload) : `${formatField(from)} → ${formatField(to)}`;
+  const details = [formatField(key), value].filter((text) => text !== "");
   return truncate([name, details.join(" = ")].join(" ").trim());
 }
 
 function formatMicroOperation(operation: unknown): string {
   const [f, key, value] = Array.isArray(operation) ? operation : [operation];
-  return `${f} ${key}${value === null || value === undefined ? "" : ` = ${formatScalar(value)}`}`;
+  return `${f} ${key}${value === null || value === undefined ? "" : ` = ${formatField(value)}`}`;
 }
 
-/** Formats a scalar. Arrays and objects are too long for a label, so they yield "". */
-function formatScalar(json: unknown): string {
-  return json === undefined || (typeof json === "object" && json !== null)
-    ? ""
-    : JSON.stringify(json);
+/** An array or object with longer JSON text than this is shown as an ellipsis. */
+const MAX_COLLECTION_LENGTH = 12;
+
+function formatField(json: unknown): string {
+  const text = json === undefined ? "" : JSON.stringify(json);
+  return typeof json === "object" && text.length > MAX_COLLECTION_LENGTH ? "…" : text;
 }

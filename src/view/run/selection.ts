@@ -1,6 +1,6 @@
 /** Chooses which messages and which time range to display, and paces playback. */
 
-import { isService } from "../../node/services.ts";
+import { type Explanation } from "../../harness/verdict/explanation.ts";
 import { binarySearch } from "./arrays.ts";
 import { type OperationRecord, type RunRecord } from "../../harness/verdict/run-record.ts";
 import { lostUpdateMessages } from "./lost-update.ts";
@@ -101,6 +101,26 @@ export function messagesForReason(
   return messagesForOperations(run, operations);
 }
 
+/** The requests that an explanation's rows name, and the replies to them. */
+export function messagesForExplanation(
+  { messages }: RunView,
+  { rows }: Explanation,
+): readonly Message[] {
+  const ids = new Set(rows.flatMap(({ messageIds }) => messageIds));
+  return withReplies(
+    messages,
+    messages.filter(({ id }) => ids.has(id)),
+  );
+}
+
+function withReplies(
+  messages: readonly Message[],
+  requests: readonly Message[],
+): readonly Message[] {
+  const indices = new Set(requests.map(({ index }) => index));
+  return messages.filter(({ index, request }) => indices.has(index) || indices.has(request));
+}
+
 /**
  * The tolerance when a request's time in the journal is matched with an operation's time in the
  * history. The two times differ in runs recorded by older releases.
@@ -109,41 +129,45 @@ const MAX_CLOCK_SKEW_MS = 50;
 
 /**
  * For each operation, finds the client's request, the node's reply, and the messages that the node
- * exchanged with services while handling the request. Operations and messages share no ID, so they
- * are matched by node, type and time.
+ * exchanged with services and peers while handling the request. Operations and messages share no
+ * ID, so they are matched by node, type and time. Simultaneous requests all match.
  */
 export function messagesForOperations(
   { messages }: RunView,
   operations: readonly OperationRecord[],
 ): readonly Message[] {
-  const requests = new Set<number>();
+  const requests = new Set<Message>();
   for (const { f, node, startMs } of operations) {
     const distance = ({ sendMs }: Message): number => Math.abs(sendMs - startMs);
-    const [nearest] = messages
+    const candidates = messages
       .filter(({ kind, type, dest }) => kind.isClient && type === f && dest === node)
+      .filter((message) => distance(message) < MAX_CLOCK_SKEW_MS)
       .toSorted((a, b) => distance(a) - distance(b));
-    if (nearest === undefined || distance(nearest) >= MAX_CLOCK_SKEW_MS) continue;
-    for (const { index } of [nearest, ...serviceRequestsDuring(messages, nearest)])
-      requests.add(index);
+    // Requests that are sent in quick succession can be nearest to the same operation.
+    const untaken = candidates.find((message) => !requests.has(message));
+    for (const message of candidates) {
+      if (message === untaken || message.sendMs === candidates[0]?.sendMs) requests.add(message);
+    }
   }
-  return messages.filter(({ index, request }) => requests.has(index) || requests.has(request));
+  const handling = [...requests].flatMap((request) => requestsDuring(messages, request));
+  return withReplies(messages, [...requests, ...handling]);
 }
 
-/** Limits the service requests shown per operation, because a node may retry until the run ends. */
-const MAX_SERVICE_REQUESTS = 20;
+/** Limits the requests shown per operation, because a node may retry until the run ends. */
+const MAX_NODE_REQUESTS = 20;
 
 /**
- * The requests that a node sent to services after receiving the client's `request` and before
- * replying to the client. Only the first `MAX_SERVICE_REQUESTS` are returned.
+ * The requests that a node sent to services and peers after receiving the client's `request` and
+ * before replying to the client. Only the first `MAX_NODE_REQUESTS` are returned.
  */
-function serviceRequestsDuring(messages: readonly Message[], request: Message): readonly Message[] {
+function requestsDuring(messages: readonly Message[], request: Message): readonly Message[] {
   const found: Message[] = [];
   if (request.end !== "recv") return found;
   for (const message of messages.values().drop(request.index)) {
-    if (message.request === request.index || found.length === MAX_SERVICE_REQUESTS) break;
-    const { src, dest, sendIndex } = message;
-    if (src === request.dest && sendIndex > request.endIndex && isService(dest))
-      found.push(message);
+    if (message.request === request.index || found.length === MAX_NODE_REQUESTS) break;
+    const { src, kind, sendIndex } = message;
+    const isNodeRequest = src === request.dest && !kind.isClient && message.request < 0;
+    if (isNodeRequest && sendIndex > request.endIndex) found.push(message);
   }
   return found;
 }
