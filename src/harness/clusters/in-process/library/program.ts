@@ -62,7 +62,8 @@ export async function loadProgram(
   onWarning: (text: string) => void,
 ): Promise<(host: ProgramHost) => ProgramProcess> {
   replaceGlobals();
-  replaceImports(library);
+  provideLibrary(library);
+  treatCopiesAsMain();
   const start = (host: ProgramHost): ProgramProcess =>
     startProgram(host, path, () => loadIsolated(path));
   let hasStarted = false;
@@ -177,15 +178,24 @@ function StdioHost(): ProgramProcess {
   throw new Error("In virtual time, only node code can create a StdioHost");
 }
 
-function replaceImports(library: Library): void {
+function treatCopiesAsMain(): void {
   Bun.plugin({
-    name: "eddy",
+    name: "eddy-main",
     setup(build) {
       build.onLoad({ filter: new RegExp(`\\?${MAIN_QUERY}\\d+$`, "u") }, ({ path }) => {
         const [file = ""] = path.split("?");
         const contents = readFileSync(file, "utf8").replaceAll("import.meta.main", "true");
         return { contents, loader: file.endsWith("x") ? "tsx" : "ts" };
       });
+    },
+  });
+}
+
+/** Resolves imports of eddy's modules, in any file that is loaded from now on, to `library`. */
+export function provideLibrary(library: Library): void {
+  Bun.plugin({
+    name: "eddy",
+    setup(build) {
       for (const [name, original] of Object.entries(library)) {
         const exports = { ...original, ...("StdioHost" in original && { StdioHost }) };
         build.module(name, () => ({ loader: "object", exports }));
