@@ -17,6 +17,8 @@
  *       (host) => makeNode(host),
  *     );
  *
+ * `defineWorkload` describes a workload of your own, for `eddy test -w FILE`.
+ *
  * `MemoryHost` and `simulate` both require Bun. See src/docs/library.md for complete examples.
  */
 
@@ -24,6 +26,11 @@ export { type NodeFactory } from "./harness/clusters/in-process/cluster.ts";
 export { simulate, type SimulationResult } from "./harness/simulate.ts";
 export { DEFAULT_OPTIONS, nodeNames, type TestOptions } from "./harness/workloads/test-options.ts";
 export { MemoryHost } from "./testing/memory-host.ts";
+export {
+  type ClientOperation,
+  defineWorkload,
+  type WorkloadDefinition,
+} from "./testing/workload.ts";
 
 // Aliases, kept for compatibility with earlier releases.
 export { type NodeFactory as MakeGuest } from "./harness/clusters/in-process/cluster.ts";

@@ -19,6 +19,7 @@ const LAYERS: readonly string[] = [
   "harness/spec.ts",
   "harness/args.ts",
   "harness/clusters/",
+  "harness/custom/",
   "harness/execute.ts",
   "harness/simulate.ts",
   "harness/store/",

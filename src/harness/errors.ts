@@ -6,6 +6,7 @@ import { getErrorCode } from "../node/errors.ts";
 import { explainLimit } from "./clusters/process/failures.ts";
 import { SpawnError } from "./clusters/process/cluster.ts";
 import { TracerLimit } from "./clusters/traced/limit.ts";
+import { WorkloadError } from "./custom/user-code.ts";
 import { BrokenInput } from "./store/check.ts";
 
 /** Thrown if a node cannot run in virtual time. It does not indicate a bug in the node. */
@@ -27,6 +28,7 @@ export class VirtualTimeFailure extends Error {
  */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
+  if (error instanceof WorkloadError) return error.message;
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
   const isKnown =

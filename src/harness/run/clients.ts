@@ -174,10 +174,12 @@ export class Client {
     const { node } = this;
     const { incidents } = this.#context;
     const defect = error.kind === "malformed" ? error.message : findErrorDefect(reply);
+    // A workload with its own rule for results may give the name `read` to any request.
+    const isRead = type === "read" && this.#lastRequest.schema.isResult === undefined;
     if (defect !== undefined) {
       const text = `Node ${node} sent a malformed reply to ${type}: ${defect}.`;
       incidents.warn("malformed-answer", node, text, JSON.stringify(reply));
-    } else if (!ERROR_NAMES.has(reply["code"]) && type !== "read") {
+    } else if (!ERROR_NAMES.has(reply["code"]) && !isRead) {
       const text =
         `Node ${node} replied to ${type} with unknown error code ${JSON.stringify(reply["code"])}, ` +
         "so the operation is indeterminate. To report a definite failure, use a code such as 22 " +
@@ -211,6 +213,8 @@ export interface ReplySchema {
   readonly kind?: PayloadType;
   /** An open schema checks only the reply's `type`, and allows any other keys. */
   readonly isOpen?: boolean;
+  /** Accepts a reply whatever its `type` is, even if it is an error. */
+  isResult?(reply: PacketContent): boolean;
 }
 
 /** A value type from Maelstrom's reply schemas. */
@@ -276,6 +280,11 @@ export const ERROR_NAMES: ReadonlyMap<unknown, string> = new Map(
     .map(([name, code]) => [code, kebabCase(name)]),
 );
 
+/** Returns the code of the error that a history records under this name. */
+export function findErrorCode(name: unknown): unknown {
+  return ERROR_NAMES.entries().find(([, known]) => known === name)?.[0];
+}
+
 function kebabCase(name: string): string {
   return name.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
 }
@@ -293,6 +302,7 @@ export function validateReply(
   if (reply === undefined) {
     return new RequestError("timeout", "timed out", { error: Keyword.of("net-timeout") });
   }
+  if (schema.isResult?.(reply)) return reply;
   if (reply["type"] === "error") {
     const { code, text = null } = reply;
     const name = ERROR_NAMES.get(code) ?? "unknown";

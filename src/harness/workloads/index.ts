@@ -91,7 +91,7 @@ export function inferWorkload(
   const kinds = new Set(clientOps.map(({ f }) => f));
   const names = requested === undefined ? WORKLOAD_NAMES : [requested];
   const candidates = names.filter((name) =>
-    kinds.isSubsetOf(new Set(getWorkload(name).operations)),
+    kinds.isSubsetOf(new Set(getWorkload(name).operations ?? kinds)),
   );
   const matches = candidates.filter((name) =>
     clientOps.every((op) => getWorkload(name).accepts?.(op) ?? true),
@@ -100,7 +100,9 @@ export function inferWorkload(
   // will report the malformed value.
   const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
   if (found !== undefined) return found;
-  const expected = names.map((name) => `${name} (${formatKeywords(getWorkload(name).operations)})`);
+  const expected = names.map(
+    (name) => `${name} (${formatKeywords(getWorkload(name).operations ?? [])})`,
+  );
   throw new HistoryError(
     `its operations (${formatKeywords(kinds)}) do not match ${expected.join(", ")}`,
   );

@@ -20,8 +20,11 @@ import { type Failure, type FailureContext } from "./failure.ts";
 import { type Requests } from "./requests.ts";
 
 export interface Workload extends RunnableWorkload {
-  /** The `:f` values that appear in this workload's histories. */
-  readonly operations: readonly string[];
+  /**
+   * The `:f` values that appear in this workload's histories. If omitted, any may appear, and none
+   * has the meaning that it has in a built-in workload.
+   */
+  readonly operations?: readonly string[];
   /** Tests whether an operation's value is well formed. If omitted, every value is accepted. */
   accepts?(operation: Operation): boolean;
   /**

@@ -1,0 +1,175 @@
+/** Checks a history against a workload file's `model`, and explains the result. */
+
+import { checkModel, type Model, type ModelOperation } from "../checkers/model.ts";
+import { type Reason, type WorkloadVerdict } from "../checkers/checker.ts";
+import { type Call, formatCallTimes, formatNode } from "../history/calls.ts";
+import { excerpt, formatList, pluralize } from "../history/text.ts";
+import { type ModelDefinition } from "./definition.ts";
+import { bodyOf, describeCall, describeExchange } from "./operations.ts";
+import { type UserCode } from "./user-code.ts";
+import {
+  type Body,
+  inspect,
+  isBody,
+  isRecord,
+  toCanonicalJson,
+  toComparableReply,
+} from "./values.ts";
+
+/** The result of a workload's `model` or of its `check`. */
+export type PartialVerdict = Pick<
+  WorkloadVerdict,
+  "validity" | "validText" | "unknownText" | "reasons"
+>;
+
+export const NONLINEARIZABLE = "nonlinearizable";
+
+interface KeyedOperation extends ModelOperation {
+  readonly call: Call;
+  /** Canonical JSON, or empty if the model has no `partition`. */
+  readonly key: string;
+}
+
+export function checkAgainstModel(
+  model: ModelDefinition,
+  calls: readonly Call[],
+  code: UserCode,
+): PartialVerdict {
+  const effective = calls
+    .filter(({ type }) => type !== "fail")
+    .toSorted((a, b) => a.invocation.index - b.invocation.index);
+  const requests = effective.map(({ invocation }) => bodyOf(invocation));
+  const texts = requests.map((request) => JSON.stringify(request));
+  const keys =
+    model.partition && code.run("partition", () => requests.map((body) => keyOf(model, body)));
+  const operations = effective.map((call, position): KeyedOperation => {
+    const { type, invocation, completion } = call;
+    const reply = type === "ok" ? toComparableReply(bodyOf(completion)) : undefined;
+    return {
+      call,
+      key: keys?.[position] ?? "",
+      request: texts[position] ?? "",
+      invoked: invocation.index,
+      completion: reply === undefined ? undefined : { index: completion.index, reply },
+    };
+  });
+  const partitions = Map.groupBy(operations, ({ key }) => key);
+  const verdict = code.finish("step", checkModel(toModel(model), [...partitions.values()]));
+  const scope = keys === undefined ? "" : ` on ${pluralize(partitions.size, "key")}`;
+  const validText = `all operations${scope} are linearizable`;
+  if (verdict.validity === true) return { validity: true, validText, reasons: [] };
+  const { operation } = verdict;
+  const peers = partitions.get(operation.key) ?? [];
+  if (verdict.validity === "unknown") {
+    const unknownText = describeUnknown(operation, peers);
+    return { validity: "unknown", validText, unknownText, reasons: [] };
+  }
+  const reason = describeFailure(operation, peers, verdict.allowed, verdict.isExhaustive);
+  return { validity: false, validText, reasons: [reason] };
+}
+
+/** Calls `partition`, and returns the key as canonical JSON. */
+export function keyOf({ partition }: ModelDefinition, request: Body): string {
+  return toCanonicalJson(partition?.(request), `the key of ${excerpt(JSON.stringify(request))}`);
+}
+
+function toModel({ initial, step }: ModelDefinition): Model {
+  const requests = new Map<string, Body>();
+  let lastText: string | undefined;
+  let state: unknown;
+  return {
+    initial,
+    step(stateText, requestText) {
+      const request = requests.getOrInsertComputed(requestText, (text) =>
+        deepFreeze(JSON.parse(text)),
+      );
+      if (stateText !== lastText) state = JSON.parse(stateText);
+      lastText = stateText;
+      const result = step(state, request);
+      // Frozen arrays are slow, so the state is compared afterwards instead.
+      if (typeof state === "object" && toCanonicalJson(state, "the state") !== stateText) {
+        throw describeMutation(() => step(deepFreeze(JSON.parse(stateText)), request));
+      }
+      if (!isRecord(result) || !isBody(result["reply"])) {
+        throw new Error(
+          `it must return { state, reply }, with a string "type" in the reply, but for ` +
+            `${excerpt(requestText)} it returned ${inspect(result)}`,
+        );
+      }
+      const { state: next, reply } = result;
+      if (reply.type === "error" && !Number.isInteger(reply["code"])) {
+        throw new Error(
+          `an error reply needs an integer "code", but it returned ${inspect(reply)}`,
+        );
+      }
+      return {
+        state: next === state ? stateText : toCanonicalJson(next, "the state"),
+        reply: toComparableReply(reply),
+      };
+    },
+  };
+}
+
+function deepFreeze<Value>(value: Value): Value {
+  if (typeof value === "object" && value !== null) Object.values(value).forEach(deepFreeze);
+  return Object.freeze(value);
+}
+
+/** `repeat` repeats the step with a frozen state, which throws at the line that changes it. */
+function describeMutation(repeat: () => unknown): Error {
+  const message = "it changed the state that it was given. Return a new state instead";
+  try {
+    repeat();
+    return new Error(message);
+  } catch (cause) {
+    return new Error(message, { cause });
+  }
+}
+
+function describeFailure(
+  wrong: KeyedOperation,
+  peers: readonly KeyedOperation[],
+  allowed: readonly string[],
+  isExhaustive: boolean,
+): Reason {
+  const { call, key, invoked, completion } = wrong;
+  const replies = formatList(allowed.map(formatReply), "or");
+  const past = peers.filter((other) => other !== wrong && other.invoked < call.completion.index);
+  const isBefore = (other: KeyedOperation): boolean =>
+    (other.completion?.index ?? Infinity) < invoked;
+  const previous = past.findLast(isBefore);
+  const concurrent = past.filter((other) => !isBefore(other)).map((other) => other.call);
+  const sentences = [
+    `${describeScope(key)} is not linearizable: ${formatNode(call.node)} answered ` +
+      `${describeExchange(bodyOf(call.invocation))} with ${formatReply(completion?.reply ?? "")} (${formatCallTimes(call)}).`,
+    `At that point the model allowed ${isExhaustive ? `only ${replies}` : `${replies}, and possibly other replies`}.`,
+    previous && `The previous operation was ${describeCall(previous.call)}.`,
+    concurrent.length > 0 &&
+      `Concurrent operations: ${formatList(concurrent.toReversed().map(describeCall))}.`,
+  ];
+  return {
+    text: sentences.filter(Boolean).join(" "),
+    anomalyType: NONLINEARIZABLE,
+    calls: previous === undefined ? [call] : [previous.call, call],
+  };
+}
+
+/** Puts the type first, where a reader looks for it. */
+function formatReply(text: string): string {
+  const { type, ...fields }: Body = JSON.parse(text);
+  return excerpt(JSON.stringify({ type, ...fields }));
+}
+
+function describeUnknown({ call, key }: KeyedOperation, peers: readonly KeyedOperation[]): string {
+  const indeterminate = peers.filter(
+    ({ invoked, completion }) => completion === undefined && invoked < call.completion.index,
+  );
+  return (
+    `gave up on ${describeScope(key)}: the search ran out of budget at ${describeCall(call)}, after ` +
+    `${pluralize(indeterminate.length, "indeterminate operation")}. Try a shorter test, a lower rate or fewer clients`
+  );
+}
+
+function describeScope(key: string): string {
+  return key === "" ? "the history" : `key ${excerpt(key)}`;
+}

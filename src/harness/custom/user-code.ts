@@ -1,0 +1,92 @@
+/** Calls the code in a workload file, and reports whatever goes wrong there as the file's mistake. */
+
+import { getErrorMessage } from "../../node/errors.ts";
+import { outsideProcess } from "../clusters/in-process/library/virtual-process.ts";
+import { excerpt, printable } from "../history/text.ts";
+import { engine } from "../run/engine.bun.ts";
+
+/** A mistake in a workload file. It says nothing about the node. */
+export class WorkloadError extends Error {
+  override readonly name = "WorkloadError";
+}
+
+/** "load" is the file's top level, including the definition itself. */
+export type Place = "load" | "generate" | "step" | "partition" | "check";
+
+/**
+ * `generate` runs under the virtual clock's time limit of 10 s, which would blame a node. This
+ * limit must therefore be shorter.
+ */
+const TIME_LIMIT_MS = 5000;
+
+/** A long job is given a new time limit after this long. */
+const SLICE_MS = 50;
+
+const MAX_PROBLEM_LENGTH = 600;
+
+export class UserCode {
+  readonly #path: string;
+  readonly #timeLimitMs: number;
+
+  /** `path` must be the file's real path, as it appears in stack traces. */
+  constructor(path: string, timeLimitMs: number = TIME_LIMIT_MS) {
+    this.#path = path;
+    this.#timeLimitMs = timeLimitMs;
+  }
+
+  /**
+   * Runs `work` with a time limit, and turns anything that it throws into a WorkloadError. `work`
+   * sees the real globals, even if an in-process node has just run.
+   */
+  run<Result>(place: Place, work: () => Result): Result {
+    let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
+    const attempt = (): void => {
+      try {
+        outcome = { result: work() };
+      } catch (error) {
+        outcome = { error };
+      }
+    };
+    outsideProcess(() => void engine.runInTime(attempt, this.#timeLimitMs))();
+    if (outcome !== undefined && "result" in outcome) return outcome.result;
+    const timeout = `it did not finish within ${this.#timeLimitMs / 1000} s, so it may be in an infinite loop`;
+    throw this.#toError(place, outcome === undefined ? timeout : outcome.error);
+  }
+
+  /** Runs a job to its end. The time limit applies between its yields, not to the whole job. */
+  finish<Result>(place: Place, job: Iterator<void, Result>): Result {
+    for (;;) {
+      const last = this.run(place, () => {
+        const endMs = performance.now() + SLICE_MS;
+        let next = job.next();
+        while (!next.done && performance.now() < endMs) next = job.next();
+        return next;
+      });
+      if (last.done) return last.value;
+    }
+  }
+
+  #toError(place: Place, thrown: unknown): WorkloadError {
+    // Bun throws an AggregateError for a file with several syntax errors.
+    const cause: unknown = thrown instanceof AggregateError ? (thrown.errors[0] ?? thrown) : thrown;
+    const where = place === "load" ? "while loading" : `in ${place}`;
+    const isBuildError = cause instanceof BuildMessage || cause instanceof ResolveMessage;
+    const problem = excerpt(
+      isBuildError ? cause.message : getErrorMessage(cause),
+      MAX_PROBLEM_LENGTH,
+    );
+    const location = printable(this.#locate(cause));
+    return new WorkloadError(`Workload error at ${location}, ${where}: ${problem}`, { cause });
+  }
+
+  /** Returns the file, followed by the line if the error or one of its causes has one. */
+  #locate(error: unknown): string {
+    if ((error instanceof BuildMessage || error instanceof ResolveMessage) && error.position) {
+      return `${error.position.file}:${error.position.line}`;
+    }
+    if (!(error instanceof Error)) return this.#path;
+    const frame = new RegExp(String.raw`^ +at .*?(${RegExp.escape(this.#path)}:\d+)`, "mu");
+    const stacks = [error, error.cause].map((each) => (each instanceof Error ? each.stack : ""));
+    return frame.exec(stacks.join("\n"))?.[1] ?? this.#path;
+  }
+}

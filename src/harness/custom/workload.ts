@@ -1,0 +1,142 @@
+/** Adapts a user's definition to the harness's `Workload`. */
+
+import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
+import { mergeValidity, validityToEdn } from "../checkers/validity.ts";
+import { completionToEdn } from "../history/calls.ts";
+import { ednMap, Keyword } from "../history/edn.ts";
+import { excerpt, formatList } from "../history/text.ts";
+import { type Random } from "../run/random.ts";
+import { type Generator } from "../run/runnable-workload.ts";
+import { safetyFailure } from "../workloads/failure.ts";
+import { type Requests } from "../workloads/requests.ts";
+import { type Workload } from "../workloads/workload.ts";
+import { checkAgainstModel, keyOf, NONLINEARIZABLE, type PartialVerdict } from "./check-model.ts";
+import { type Definition } from "./definition.ts";
+import {
+  bodyOf,
+  describeCall,
+  describeExchange,
+  toClientOperations,
+  toInvocation,
+} from "./operations.ts";
+import { type UserCode } from "./user-code.ts";
+import { inspect, isBody, isRecord, parseRequest } from "./values.ts";
+
+const FAILED_CHECK = "failed-check";
+
+const MAX_MESSAGE_LENGTH = 2000;
+
+export function toWorkload(definition: Definition, code: UserCode): Workload {
+  const { resultCodes, final } = definition;
+  return {
+    // Nothing is known about the nodes, so make the assumptions that blame them least.
+    isLocal: true,
+    mayElectLeader: true,
+    // The final request can reach every node only if every node has a client.
+    ...(final && { workersPerNode: 1 }),
+    makeGenerator: (random) => makeGenerator(definition, code, random),
+    invocationFor: (body) => (isBody(body) ? toInvocation(body, resultCodes) : undefined),
+    requests: describeRequests(definition, code),
+    check: (input) => checkHistory(definition, code, input),
+    failures: (verdict) =>
+      verdict.reasons.map(({ anomalyType = FAILED_CHECK }) => {
+        const title = anomalyType === NONLINEARIZABLE ? "not linearizable" : "failed check";
+        return safetyFailure(verdict, anomalyType, title);
+      }),
+  };
+}
+
+function makeGenerator(
+  { generate, resultCodes, final }: Definition,
+  code: UserCode,
+  random: Random,
+): Generator {
+  let count = 0;
+  const next: Generator["next"] = ({ index: client }) => {
+    const context = { random: () => random.float(), index: count++, client };
+    const request = code.run("generate", () => parseRequest(generate(context), "the request"));
+    return toInvocation(request, resultCodes);
+  };
+  if (final === undefined) return { next };
+  const asked = new Set<string>();
+  return {
+    next,
+    final({ node }) {
+      if (asked.has(node)) return undefined;
+      asked.add(node);
+      return toInvocation(final, resultCodes);
+    },
+  };
+}
+
+function describeRequests({ model }: Definition, code: UserCode): Requests {
+  const requests: Requests = {
+    toBody: (type, value) => (isBody(value) ? value : { type }),
+    describe: describeExchange,
+  };
+  if (model?.partition === undefined) return requests;
+  const of = (body: unknown): unknown[] =>
+    isBody(body) ? [code.run("partition", () => keyOf(model, structuredClone(body)))] : [];
+  return { ...requests, keys: { of } };
+}
+
+function checkHistory(
+  { model, check }: Definition,
+  code: UserCode,
+  input: WorkloadInput,
+): WorkloadVerdict {
+  const { calls } = input;
+  const parts = [
+    ...(model === undefined ? [] : [checkAgainstModel(model, calls, code)]),
+    ...(check === undefined ? [] : [runCheck(check, input, code)]),
+  ];
+  const hasSuccess = calls.some(
+    ({ type, completion }) => type === "ok" && bodyOf(completion).type !== "error",
+  );
+  const validity = mergeValidity([...parts.map((part) => part.validity), hasSuccess || "unknown"]);
+  const reasons = parts.flatMap((part) => part.reasons);
+  const unknowns = parts.flatMap((part) => part.unknownText ?? []);
+  const anomalies = reasons.map(({ anomalyType = FAILED_CHECK, text, calls = [] }) =>
+    ednMap({ type: Keyword.of(anomalyType), message: text, ops: calls.map(completionToEdn) }),
+  );
+  return {
+    validity,
+    validText: parts.map((part) => part.validText).join(", and "),
+    unknownText: hasSuccess ? unknowns[0] : "no operation succeeded",
+    caveats: unknowns,
+    reasons,
+    toEdn: () => ednMap({ "valid?": validityToEdn(validity), anomalies }),
+  };
+}
+
+function runCheck(
+  check: NonNullable<Definition["check"]>,
+  input: WorkloadInput,
+  code: UserCode,
+): PartialVerdict {
+  const byOperation = toClientOperations(input);
+  const validText = "the workload's check passed";
+  return code.run("check", () => {
+    const result = check([...byOperation.keys()]);
+    if (result === undefined || result === null) return { validity: true, validText, reasons: [] };
+    const { message, operations = [] } = isRecord(result) ? result : {};
+    if (typeof message !== "string" || !Array.isArray(operations)) {
+      throw new Error(
+        `it must return { message, operations } or nothing, but returned ${inspect(result)}`,
+      );
+    }
+    const calls = operations.map((operation) => {
+      const call = byOperation.get(operation);
+      if (call !== undefined) return call;
+      throw new Error(
+        `it returned ${inspect(operation)}, which is not one of the operations that it was given`,
+      );
+    });
+    const summary = excerpt(message, MAX_MESSAGE_LENGTH);
+    const text =
+      calls.length === 0
+        ? summary
+        : `${summary.replace(/\.$/u, "")}: ${formatList(calls.map(describeCall))}.`;
+    return { validity: false, validText, reasons: [{ text, anomalyType: FAILED_CHECK, calls }] };
+  });
+}

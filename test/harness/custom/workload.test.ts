@@ -1,0 +1,250 @@
+import { describe, expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import {
+  currentProcess,
+  leaveProcess,
+  ProgramProcess,
+} from "../../../src/harness/clusters/in-process/library/virtual-process.ts";
+import { parseDefinition } from "../../../src/harness/custom/definition.ts";
+import { UserCode } from "../../../src/harness/custom/user-code.ts";
+import { toWorkload } from "../../../src/harness/custom/workload.ts";
+import { execute, type RunResult } from "../../../src/harness/execute.ts";
+import { toEdnLine } from "../../../src/harness/history/history.ts";
+import { decodeOutcome, encodeOutcome } from "../../../src/harness/pool/outcome-codec.ts";
+import { parseScenario } from "../../../src/harness/run/faults/scenario.ts";
+import { failuresIn } from "../../../src/harness/shrink/failure.ts";
+import { shrink } from "../../../src/harness/shrink/shrink.ts";
+import { completeSpec, type RunSpec } from "../../../src/harness/spec.ts";
+import { checkFile } from "../../../src/harness/store/check.ts";
+import { toRunRecord } from "../../../src/harness/verdict/run-record.ts";
+import { registerWorkload, type WorkloadName } from "../../../src/harness/workloads/index.ts";
+import { type Body, Node } from "../../../src/index.ts";
+import { type ClientOperation, MemoryHost, type WorkloadDefinition } from "../../../src/testing.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
+import { loadSource, QUEUE } from "./files.ts";
+
+const directory = emptyDirectory();
+
+let count = 0;
+
+function register(definition: Omit<WorkloadDefinition, "name">): WorkloadName {
+  const name = `custom-${count++}`;
+  return registerWorkload(
+    name,
+    toWorkload(parseDefinition({ name, ...definition }), new UserCode(import.meta.path)),
+  );
+}
+
+/** A node that answers requests of these types, unless `answer` returns nothing. */
+function serve(
+  types: readonly string[],
+  makeAnswer: () => (body: Body) => Body | undefined,
+): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    const answer = makeAnswer();
+    for (const type of types) {
+      node.on(type, (request) => {
+        const reply = answer(request.body);
+        if (reply !== undefined) node.reply(request, reply);
+      });
+    }
+    return node;
+  };
+}
+
+function run(
+  workload: WorkloadName,
+  node: NodeFactory,
+  options: Partial<RunSpec> = {},
+): Promise<RunResult> {
+  const spec = completeSpec({
+    workload,
+    nodes: ["n0"],
+    timeLimitSeconds: 5,
+    clock: "virtual",
+    seed: 1,
+    ...options,
+  });
+  return execute(spec, inProcessBackend(node));
+}
+
+/** Sends one request to n0 every 100 ms, and nothing else. */
+function script(...bodies: readonly object[]): Partial<RunSpec> {
+  const steps = bodies.map((body, at) => `${100 * at}ms ask n0 ${JSON.stringify(body)}`);
+  return { rate: 0, scenario: parseScenario(steps.join(";"), ["n0"]) };
+}
+
+const queueNode = (take: "shift" | "pop"): NodeFactory =>
+  serve(["enqueue", "dequeue"], () => {
+    const items: unknown[] = [];
+    return ({ type, value }) => {
+      if (type === "dequeue") return { type: "dequeue_ok", value: items[take]() ?? null };
+      items.push(value);
+      return { type: "enqueue_ok" };
+    };
+  });
+
+describe("the queue workload", () => {
+  test("passes a queue, even if its clients time out", async () => {
+    const scenario = parseScenario("1s pause n0; 7s resume n0", ["n0"]);
+    const options = { concurrency: 3, timeLimitSeconds: 10, scenario };
+    const { summary, verdict } = await run(
+      loadSource(directory, QUEUE),
+      queueNode("shift"),
+      options,
+    );
+    expect(verdict?.timeoutCount).toBeGreaterThan(0);
+    expect(summary.headline).toBe("Valid: all operations are linearizable.");
+  });
+
+  test("names the operation, its reply and the model's reply if the node is a stack", async () => {
+    const options = script(
+      { type: "enqueue", value: 1 },
+      { type: "enqueue", value: 2 },
+      { type: "dequeue" },
+    );
+    const result = await run(loadSource(directory, QUEUE), queueNode("pop"), options);
+    const [reason] = toRunRecord("run", result).verdict.reasons;
+    expect(reason?.text.replaceAll(/ \(a client.*?\)/gu, "")).toBe(
+      'the history is not linearizable: n0 answered dequeue with {"type":"dequeue_ok","value":2}. ' +
+        'At that point the model allowed only {"type":"dequeue_ok","value":1}. ' +
+        "The previous operation was enqueue value=2 → ok at n0.",
+    );
+    expect(reason?.operations.map(({ f }) => f)).toEqual(["enqueue", "dequeue"]);
+  });
+
+  test("shrinks a stack's run to three operations", async () => {
+    const result = await run(loadSource(directory, QUEUE), queueNode("pop"));
+    await using pool = inProcessPool(() => queueNode("pop"));
+    const options = { pool, seconds: 600, signal: NEVER_ABORTED, progress() {} };
+    const shrunk = await shrink({ ...result, failures: failuresIn(result) }, options);
+    if (!("plan" in shrunk)) throw new Error(shrunk.text);
+    expect(shrunk.paragraphs[0]).toMatch(
+      /^.*enqueue value=\d+ → ok\n.*enqueue value=(\d+) → ok\n.*dequeue → value=\1$/u,
+    );
+  });
+});
+
+describe("errors", () => {
+  /** `set` raises a flag. `test` is refused with 22 until then. */
+  const FLAG = register({
+    generate: () => ({ type: "test" }),
+    resultCodes: [22, 1000],
+    model: {
+      initial: false,
+      step: (isSet, { type }) => ({
+        state: isSet || type === "set",
+        reply:
+          isSet || type === "set" ? { type: "yes" } : { type: "error", code: 22, text: "model" },
+      }),
+    },
+  });
+  /** Replies with the error code in the request, if it has one. */
+  const obedient = serve(
+    ["set", "test"],
+    () =>
+      ({ code }) =>
+        code === undefined ? { type: "yes" } : { type: "error", code, text: "node" },
+  );
+
+  test.each([
+    ["a result that matches the model, whatever its text", true, 22, undefined],
+    ["a result that the model does not give", false, 1000, undefined],
+    ["a success after a definite error, which had no effect", false, undefined, 11],
+    ["a success after an indefinite error", true, undefined, 13],
+    ["a result after an indefinite error", true, 22, 13],
+  ])("%s has the validity %p", async (_, validity, testCode, setCode) => {
+    const first = setCode === undefined ? [] : [{ type: "set", code: setCode }];
+    const options = script(...first, { type: "test", code: testCode }, { type: "set" });
+    expect((await run(FLAG, obedient, options)).summary.validity).toBe(validity);
+  });
+
+  test("a run in which nothing succeeded is not valid", async () => {
+    const [refused, failed] = [
+      await run(FLAG, obedient, script({ type: "test", code: 22 })),
+      await run(FLAG, obedient, script({ type: "test", code: 11 })),
+    ];
+    expect(refused.summary.headline).toBe("Unknown: no operation succeeded.");
+    expect(failed.summary.validity).toBe(false);
+    expect((await run(FLAG, obedient, { rate: 0 })).summary.validity).toBe("unknown");
+  });
+});
+
+test("check gets plain operations, with one final request for each node", async () => {
+  let seen: ClientOperation[] = [];
+  const workload = register({
+    generate: ({ index, client }) => ({ type: "try", index, client }),
+    final: { type: "status" },
+    check(operations) {
+      seen = operations;
+      return { message: "Bad\u001b.", operations: operations.slice(1, 2) };
+    },
+  });
+  const node = serve(["try", "status"], () => ({ index }) => {
+    if (index === 2) return undefined;
+    return index === 1 ? { type: "error", code: 11, text: "busy" } : { type: "fine", half: 0.5 };
+  });
+  const { summary } = await run(workload, node, { nodes: ["n0", "n1"], concurrency: 4 });
+  const [start, end] = [expect.any(Number), expect.any(Number)];
+  const common = (index: number): object => {
+    const request = { type: "try", index, client: index };
+    return { client: index, node: `n${index % 2}`, request, start, isFinal: false };
+  };
+  expect<unknown>(seen.slice(0, 3)).toEqual([
+    { ...common(0), outcome: "ok", reply: { type: "fine", half: 0.5 }, end },
+    { ...common(1), outcome: "failed", reply: { type: "error", code: 11, text: "busy" }, end },
+    { ...common(2), outcome: "unknown", reply: undefined, end: Infinity },
+  ]);
+  expect(seen.flatMap(({ isFinal, node }) => (isFinal ? node : [])).toSorted()).toEqual([
+    "n0",
+    "n1",
+  ]);
+  expect(summary.reasons[0]?.text).toStartWith(
+    "Bad\\u001b: try index=1 client=1 → error 11 at n1 (process 1, ",
+  );
+});
+
+test("a workload's functions do not run as part of the node that ran last", () => {
+  const process = new ProgramProcess(new MemoryHost());
+  process.enter();
+  const seen = [new UserCode("").run("generate", currentProcess), currentProcess()];
+  leaveProcess();
+  expect(seen).toEqual([undefined, process]);
+});
+
+const TYPES = [
+  "add",
+  "broadcast",
+  "read",
+  "crash",
+  "assign",
+  "kill",
+  "ask",
+  "a b;\n[",
+  "1",
+];
+
+test.each(TYPES)("a request named %j is stored and checked like any other", async (type) => {
+  const value = { list: [1, 2.5, null, 2 ** 60], "odd key": { "": "é\n" } };
+  const workload = register({
+    generate: ({ index }) => ({ type: index % 2 === 0 ? type : "read", value }),
+    final: { type },
+    model: { initial: 0, step: (state) => ({ state, reply: { type: "done", value } }) },
+  });
+  const node = serve([...new Set([type, "read"])], () => () => ({ value, type: "done" }));
+  const { spec, outcome, history, summary, verdict } = await run(workload, node, {
+    timeLimitSeconds: 1,
+  });
+  expect([summary.validity, summary.caveats, verdict?.faults]).toEqual([true, [], []]);
+  expect(decodeOutcome(encodeOutcome(outcome), spec).history.map(toEdnLine)).toEqual(
+    history.map(toEdnLine),
+  );
+  writeFileSync(`${directory}/history.edn`, history.map(toEdnLine).join("\n"));
+  const stored = await checkFile(`${directory}/history.edn`, { workload });
+  expect(stored.history.map(toEdnLine)).toEqual(history.map(toEdnLine));
+  expect(stored.summary.headline).toBe(summary.headline);
+});
