@@ -22,7 +22,7 @@ import { checkRun, type CheckedRun, type RunMetadata } from "../verdict/checked-
 import { findFile, UnreadableFile, type ProgressCallback } from "./text-file.ts";
 import { estimatePace } from "../run/pace.ts";
 import { summaryWithoutVerdict } from "../verdict/summary.ts";
-import { inferWorkload } from "../workloads/index.ts";
+import { getWorkload, inferWorkload, isWorkloadName } from "../workloads/index.ts";
 import { printable } from "../history/text.ts";
 
 /**
@@ -72,13 +72,22 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const { historyPath, metadata } = locateHistory(path);
   const { load, challenge, countedOperations = 0 } = metadata;
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
+  const { workload } = checkOptions;
+  if (workload !== undefined && !isWorkloadName(workload)) {
+    throw new HistoryError(
+      `its workload, ${checkOptions.workload}, is not built in. Pass the workload's file with -w`,
+    );
+  }
+  const hasArbitraryNames =
+    workload !== undefined && getWorkload(workload).operations === undefined;
   const isComplete = metadata.end === "complete";
   // Successive reads at one node return similar values, so `readHistoryFile` keeps each value as a
   // delta from that node's previous value. It therefore needs to know which node each process used.
   // If the node names are unknown, each worker or process is treated as a separate node.
   const nodeForProcess = makeNodeResolver(checkOptions.nodes, checkOptions.concurrency);
   const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
-  const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
+  const history =
+    !hasArbitraryNames && isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
   const completions = stored.filter((entry) => isClientOperation(entry) && entry.type !== "invoke");
   // `countedOperations` comes from results.edn. A history with fewer completions was cut off.
   const isTruncated = isComplete && completions.length < countedOperations;

@@ -15,6 +15,7 @@ import {
 import { EdnList, ednMap } from "../history/edn.ts";
 import { describeFirstFew, formatList, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
+import { type Workload } from "../workloads/workload.ts";
 
 /** A node whose final read timed out, although the node was neither killed nor paused then. */
 export interface UnresponsiveNode {
@@ -96,11 +97,8 @@ export function describeSilentNodes(silent: readonly (readonly [string, number])
 }
 
 function hasReply(call: Call): boolean {
-  const { type, invocation, completion } = call;
-  // In the kafka workload, the client completes a `crash` or a final `assign` by itself, without
-  // sending a request to the node.
-  const isLocal = invocation.f === "crash" || (invocation.f === "assign" && invocation.isFinal);
-  return !isLocal && !hasTimedOut(call) && (type === "ok" || completion.error !== undefined);
+  const { type, completion } = call;
+  return !hasTimedOut(call) && (type === "ok" || completion.error !== undefined);
 }
 
 /** True if the fault kept the call's node killed or paused at some point during the call. */
@@ -115,8 +113,15 @@ function isDownDuring({ affects, nodes, startMs, endMs }: FaultRecord, call: Cal
 }
 
 /** The nodes without a successful final read. Empty if the history marks no read as final. */
-export function findUnreadNodes(calls: readonly Call[], nodes: readonly string[] = []): string[] {
-  const reads = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "read");
+export function findUnreadNodes(
+  { operations }: Workload,
+  calls: readonly Call[],
+  nodes: readonly string[] = [],
+): string[] {
+  // If the operations have arbitrary names, the final one is the read, whatever it is called.
+  const reads = calls.filter(
+    ({ invocation: { f, isFinal } }) => isFinal && (f === "read" || operations === undefined),
+  );
   if (reads.length === 0) return [];
   const answered = new Set(reads.filter(({ type }) => type === "ok").map(({ node }) => node));
   return nodes.filter((node) => !answered.has(node));

@@ -25,6 +25,7 @@ import {
   type NodeName,
 } from "../history/calls.ts";
 import { type MessageCounts, type NetCounts } from "../run/network.ts";
+import { type Requests } from "../workloads/requests.ts";
 
 /**
  * `:stats` in results.edn: the number of completed operations, by operation name (`:f`) and
@@ -35,29 +36,30 @@ export interface Stats {
   readonly all: Tally;
   /** Sorted by operation name. */
   readonly byF: readonly (readonly [f: string, tally: Tally])[];
+  /**
+   * The `:f` of the operation that deliberately crashes a client, if the workload has one. This
+   * operation never succeeds (see `stats-checker` in jepsen.tests.kafka).
+   */
+  readonly crashF: string | undefined;
 }
 
 type Tally = Record<Call["type"], number>;
 
 /**
- * The `:f` of the operation that deliberately crashes a client. This operation never succeeds (see
- * `stats-checker` in jepsen.tests.kafka).
- */
-export const CRASH = "crash";
-
-/**
  * Counts the completed operations, ignoring those still pending. The check fails if some kind of
  * operation never succeeded.
  */
-export function checkStats(calls: readonly Call[]): Stats {
+export function checkStats(calls: readonly Call[], roles: Requests["roles"] = {}): Stats {
+  const crashF = Object.keys(roles).find((f) => roles[f] === "local");
   const completed = calls.filter(isCompleted);
   const byF = [...Map.groupBy(completed, ({ invocation }) => invocation.f)]
     .map(([f, group]) => [f, countOutcomes(group)] as const)
     .toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
-    validity: operationsWithoutSuccess(byF).length === 0,
+    validity: operationsWithoutSuccess({ byF, crashF }).length === 0,
     all: countOutcomes(completed),
     byF,
+    crashF,
   };
 }
 
@@ -68,8 +70,8 @@ function countOutcomes(calls: readonly Call[]): Tally {
 }
 
 /** Names of the operations that never succeeded, not counting deliberate client crashes. */
-export function operationsWithoutSuccess(byF: Stats["byF"]): string[] {
-  return byF.filter(([f, { ok }]) => ok === 0 && f !== CRASH).map(([f]) => f);
+export function operationsWithoutSuccess({ byF, crashF }: Pick<Stats, "byF" | "crashF">): string[] {
+  return byF.filter(([f, { ok }]) => ok === 0 && f !== crashF).map(([f]) => f);
 }
 
 export function statsToEdn({ validity, all, byF }: Stats): EdnMap {
@@ -129,12 +131,12 @@ export function checkAvailability(
 
 /**
  * Returns the earliest-invoked operation that completed without succeeding, and so counts against
- * availability. Deliberate client crashes are skipped.
+ * availability.
  */
 export function findFirstUnavailable(calls: readonly Call[]): Call | undefined {
   let first: Call | undefined;
   for (const call of calls) {
-    if (call.type === "ok" || !isCompleted(call) || call.invocation.f === CRASH) continue;
+    if (call.type === "ok" || !isCompleted(call)) continue;
     if (first === undefined || call.invocation.index < first.invocation.index) first = call;
   }
   return first;

@@ -16,7 +16,7 @@ import { type FaultTotal } from "../run/faults/fault-records.ts";
 import { FAULT_KINDS } from "../run/faults/kinds.ts";
 import { type CasCount } from "../run/services.ts";
 import { type LimitVerdict } from "./challenge.ts";
-import { totalErrorCount, CRASH, operationsWithoutSuccess, type ErrorCount } from "./stats.ts";
+import { totalErrorCount, operationsWithoutSuccess, type ErrorCount } from "./stats.ts";
 import { type Verdict } from "./verdict.ts";
 
 export type SummaryRow = readonly [label: string, value: string];
@@ -77,7 +77,7 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
   const { ok, fail, info } = stats.all;
   // The kafka workload crashes clients on purpose, and the history records each crash as :info. A
   // crash sends no request to a node, so it is not counted as indeterminate.
-  const crashes = stats.byF.find(([f]) => f === CRASH)?.[1].info ?? 0;
+  const crashes = stats.byF.find(([f]) => f === stats.crashF)?.[1].info ?? 0;
   let text = `${ok} ok, ${fail} failed, ${info - crashes} indeterminate`;
   if (pace) text += ` (${formatRate(pace.reachedRate)}/s, target ${pace.askedRate}/s)`;
   if (timeoutCount > 0) text += `; ${timeoutCount} timed out`;
@@ -90,7 +90,7 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
  * and each kind of operation that never succeeded, so those errors are left out.
  */
 function describeErrors({ stats, errors }: Verdict): string {
-  const neverSucceeded = new Set(operationsWithoutSuccess(stats.byF));
+  const neverSucceeded = new Set(operationsWithoutSuccess(stats));
   const unreported = errors.filter(({ f, isTimeout }) => !isTimeout && !neverSucceeded.has(f));
   return formatErrors(unreported.map((error) => ({ ...error, text: `${error.f}: ${error.text}` })));
 }

@@ -247,7 +247,7 @@ function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string 
 function listReasons(verdict: Verdict): Reason[] {
   const { workloadVerdict, stats, errors, availability, challenge, overwrites = [] } = verdict;
   const reasons: Reason[] = [];
-  for (const f of operationsWithoutSuccess(stats.byF)) {
+  for (const f of operationsWithoutSuccess(stats)) {
     const causes = formatErrors(errors.filter((error) => error.f === f));
     reasons.push({ text: causes === "" ? `no ${f} succeeded` : `no ${f} succeeded: ${causes}` });
   }

@@ -122,9 +122,11 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
 export function checkHistory(history: readonly Operation[], options: CheckOptions): Verdict {
   const { workload, nodes, net, concurrency = inferConcurrency(history) } = options;
   const calls = pairCalls(history, nodes, concurrency);
-  const stats = checkStats(calls);
+  const definition = getWorkload(workload);
+  const sent = calls.filter(({ invocation }) => !definition.sendsNoRequest?.(invocation));
+  const stats = checkStats(calls, definition.requests.roles);
   const availability = checkAvailability(stats, options.availability);
-  const workloadVerdict = getWorkload(workload).check({ ...options, concurrency, calls, history });
+  const workloadVerdict = definition.check({ ...options, concurrency, calls, history });
   const maelstromWorkloadValidity =
     workloadVerdict.maelstromCrash === undefined
       ? (workloadVerdict.maelstromValidity ?? workloadVerdict.validity)
@@ -143,7 +145,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   // The history records an unsupported request as a nemesis operation whose `:f` is ASK.
   const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
-  const unresponsiveNodes = findUnresponsiveNodes(calls, faults);
+  const unresponsiveNodes = findUnresponsiveNodes(sent, faults);
   const isFinalStateUnknown = options.isFaithful === false && unresponsiveNodes.length > 0;
   const validity = mergeValidity([
     ...common,
@@ -160,7 +162,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     timeoutCount: totalErrorCount(errors.filter(({ isTimeout }) => isTimeout)),
     stats,
     availability,
-    firstUnavailable: findFirstUnavailable(calls),
+    firstUnavailable: findFirstUnavailable(sent),
     exceptions: checkExceptions(history),
     loggedExceptions: options.exceptions ?? [],
     serverMessagesPerOperation,
@@ -173,10 +175,10 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     faultTotals: computeFaultTotals(history, faults),
     unrecoveredNodes: findUnrecoveredNodes(history, calls, nodes),
     unresponsiveNodes,
-    silentNodes: [...findSilentNodes(calls, faults)].filter(
+    silentNodes: [...findSilentNodes(sent, faults)].filter(
       ([node]) => !options.failedNodes?.includes(node),
     ),
-    unreadNodes: findUnreadNodes(calls, nodes),
+    unreadNodes: findUnreadNodes(definition, calls, nodes),
   };
 }
 

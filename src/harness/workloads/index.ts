@@ -61,7 +61,8 @@ export function registerWorkload(name: string, workload: Workload): WorkloadName
   return toWorkloadName(name);
 }
 
-function isWorkloadName(name: string): name is WorkloadName {
+/** True if a workload with this name is built in or registered. */
+export function isWorkloadName(name: string): name is WorkloadName {
   return Object.hasOwn(WORKLOADS, name);
 }
 

@@ -90,6 +90,7 @@ export const KAFKA: Workload = {
   initialScenario:
     '100ms ask n0 {"type":"send","key":"a","msg":7}; 600ms ask LAST {"type":"poll","offsets":{"a":0}}',
   operations: ["send", "poll", "assign", "crash"],
+  sendsNoRequest: ({ f, isFinal }) => f === "crash" || (f === "assign" && isFinal === true),
   makeGenerator: makeKafkaGenerator,
   invocationFor({ type, key, msg, offsets }) {
     if (type === "send" && INTEGER.includes(msg)) return send(`${key}`, Number(msg));

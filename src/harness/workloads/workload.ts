@@ -27,6 +27,8 @@ export interface Workload extends RunnableWorkload {
   readonly operations?: readonly string[];
   /** Tests whether an operation's value is well formed. If omitted, every value is accepted. */
   accepts?(operation: Operation): boolean;
+  /** True for an invocation that the client completes by itself. By default there is none. */
+  sendsNoRequest?(invocation: Operation): boolean;
   /**
    * The file in src/examples that implements a correct node for this workload. This field is
    * omitted if eddy's built-in node serves the workload.

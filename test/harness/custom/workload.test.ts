@@ -18,6 +18,7 @@ import { failuresIn } from "../../../src/harness/shrink/failure.ts";
 import { shrink } from "../../../src/harness/shrink/shrink.ts";
 import { completeSpec, type RunSpec } from "../../../src/harness/spec.ts";
 import { checkFile } from "../../../src/harness/store/check.ts";
+import { formatRun } from "../../../src/harness/store/run-json.ts";
 import { toRunRecord } from "../../../src/harness/verdict/run-record.ts";
 import { registerWorkload, type WorkloadName } from "../../../src/harness/workloads/index.ts";
 import { type Body, Node } from "../../../src/index.ts";
@@ -220,6 +221,7 @@ const TYPES = [
   "add",
   "broadcast",
   "read",
+  "write",
   "crash",
   "assign",
   "kill",
@@ -247,4 +249,38 @@ test.each(TYPES)("a request named %j is stored and checked like any other", asyn
   const stored = await checkFile(`${directory}/history.edn`, { workload });
   expect(stored.history.map(toEdnLine)).toEqual(history.map(toEdnLine));
   expect(stored.summary.headline).toBe(summary.headline);
+});
+
+test.each(["crash", "assign", "read"])("the verdict gives the name %j no meaning", async (type) => {
+  const workload = register({ generate: () => ({ type }), final: { type }, check() {} });
+  const refused = await run(
+    workload,
+    serve([type], () => () => ({ type: "error", code: 11 })),
+  );
+  expect(refused.summary.reasons[0]?.text).toStartWith(`no ${type} succeeded`);
+  expect(refused.verdict).toMatchObject({ unreadNodes: ["n0"], firstUnavailable: { node: "n0" } });
+  const onlyFinal = serve(
+    [type],
+    () =>
+      ({ early }) =>
+        early ? undefined : { type: "done" },
+  );
+  const late = await run(workload, onlyFinal, script({ type, early: true }));
+  expect(late.verdict).toMatchObject({ timeoutCount: 1, silentNodes: [] });
+});
+
+test("a stored run can be checked only while its workload is loaded", async () => {
+  const workload = register({ generate: () => ({ type: "ping" }), check() {} });
+  const result = await run(
+    workload,
+    serve(["ping"], () => () => ({ type: "pong" })),
+  );
+  const json = formatRun({ ...result.run, exitCode: 0, repeat: "" });
+  writeFileSync(`${directory}/history.edn`, result.history.map(toEdnLine).join("\n"));
+  writeFileSync(`${directory}/run.json`, json);
+  expect((await checkFile(directory)).summary.headline).toBe("Valid: the workload's check passed.");
+  writeFileSync(`${directory}/run.json`, json.replace(workload, "other"));
+  await expect(checkFile(directory)).rejects.toThrow(
+    "other, is not built in. Pass the workload's file with -w",
+  );
 });

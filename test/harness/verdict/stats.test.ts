@@ -2,10 +2,11 @@ import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/harness/history/edn.ts";
 import { verdictToEdn } from "../../../src/harness/store/results.ts";
 import { type AvailabilityGoal } from "../../../src/harness/verdict/stats.ts";
+import { type WorkloadName } from "../../../src/harness/workloads/index.ts";
 import { checkBroadcast } from "./histories.ts";
 
-function statsEdn(lines: string): string {
-  return writeEdn(verdictToEdn(checkBroadcast(lines)).get("stats") ?? null);
+function statsEdn(lines: string, workload: WorkloadName = "broadcast"): string {
+  return writeEdn(verdictToEdn(checkBroadcast(lines, { workload })).get("stats") ?? null);
 }
 
 describe("the :stats section", () => {
@@ -33,7 +34,7 @@ describe("the :stats section", () => {
   });
 
   test("reports :valid? true overall even though a deliberate client crash never succeeds", () => {
-    expect(statsEdn("0 invoke crash nil\n0 info crash nil")).toBe(
+    expect(statsEdn("0 invoke crash nil\n0 info crash nil", "kafka")).toBe(
       "{:valid? true, :count 1, :ok-count 0, :fail-count 0, :info-count 1, :by-f " +
         "{:crash {:valid? false, :count 1, :ok-count 0, :fail-count 0, :info-count 1}}}",
     );
