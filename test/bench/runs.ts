@@ -1,30 +1,11 @@
 /** Helpers for the benchmarks. They run tests in real time and take the median of the results. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { toArgs } from "../../src/harness/args.ts";
+import { completeSpec } from "../../src/harness/spec.ts";
 import { type TestOptions } from "../../src/harness/workloads/test-options.ts";
-import { executable } from "../support/executable.ts";
+import { runTest } from "../harness/clusters/traced/run.ts";
 import { isRecord } from "../support/json.ts";
-
-/** The `eddy test` flag for each test option that real-time runs support. */
-const OPTIONS: ReadonlyMap<string, string> = new Map([
-  ["nodes", "--nodes"],
-  ["concurrency", "--concurrency"],
-  ["latencyMs", "--latency"],
-  ["latencyDistribution", "--latency-dist"],
-  ["topology", "--topology"],
-  ["rate", "--rate"],
-  ["timeLimitSeconds", "--time-limit"],
-  ["faults", "--nemesis"],
-  ["partitionKinds", "--partition-kinds"],
-  ["isolatedNode", "--isolated-node"],
-  ["killGroups", "--kill-groups"],
-  ["pauseGroups", "--pause-groups"],
-  ["lossProbability", "--loss-probability"],
-  ["duplicateProbability", "--duplicate-probability"],
-  ["seed", "--seed"],
-]);
+import { median } from "./median.ts";
 
 /** The metrics of one run. `p50` to `max` are percentiles of Maelstrom's stable latency, in ms. */
 export interface Result {
@@ -46,27 +27,11 @@ export async function realRun(
   options: Partial<TestOptions>,
   nodeArgs: readonly string[],
 ): Promise<Result> {
-  const directory = mkdtempSync(join(tmpdir(), "eddy-measure-"));
-  try {
-    const args = ["test", "--store", directory, ...toArgs(options), "--", ...nodeArgs];
-    const command = [executable(), ...args];
-    const child = Bun.spawn(command, { stdout: "pipe", stderr: "inherit" });
-    const text = await new Response(child.stdout).text();
-    // Exit codes 0 to 2 are verdicts: valid, invalid and unknown.
-    if ((await child.exited) > 2) throw new Error(text);
-    return toResult(await Bun.file(join(directory, "latest/results.json")).json());
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
-}
-
-/** Converts test options to command-line arguments. */
-function toArgs(options: Partial<TestOptions>): string[] {
-  return Object.entries(options).flatMap(([name, value]) => {
-    const option = OPTIONS.get(name);
-    if (option === undefined) throw new Error(`Option ${name} is not supported in real-time runs`);
-    return [option, String(value)];
-  });
+  const args = [...toArgs(completeSpec(options)), "--", ...nodeArgs];
+  const { exitCode, output, results } = await runTest(...args);
+  // Exit codes 0 to 2 are verdicts: valid, invalid and unknown.
+  if (exitCode > 2) throw new Error(output);
+  return toResult(JSON.parse(results));
 }
 
 function toResult(results: unknown): Result {
@@ -99,8 +64,4 @@ export function medianRun(runs: readonly Result[]): Result {
     max: middle((run) => run.max),
     lost: middle((run) => run.lost),
   };
-}
-
-export function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }

@@ -18,6 +18,7 @@ import { isClient } from "../../../src/node/message.ts";
 import { executable } from "../../support/executable.ts";
 import { fixedLaunch } from "../../support/launch.ts";
 import { cpuSeconds } from "../../support/process.ts";
+import { rowPrinter } from "../table.ts";
 
 const NODES = 25;
 
@@ -104,10 +105,7 @@ function percent(seconds: number): string {
   return ((100 * seconds) / REAL_SECONDS).toFixed(3);
 }
 
-function printRow(...cells: readonly string[]): void {
-  const [title = "", ...values] = cells;
-  console.log(title.padEnd(46) + values.map((value) => value.padStart(10)).join(""));
-}
+const printRow = rowPrinter(46, 10);
 
 const messages = await countMessages();
 printRow(`idle, ${NODES} nodes, per node`, "mean", "max", "target");

@@ -12,7 +12,8 @@ import { type StrategyContext } from "../../../src/broadcast/strategy.ts";
 import { Node } from "../../../src/node/node.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { init, line, topology } from "../../support/messages.ts";
-import { median } from "../runs.ts";
+import { median } from "../median.ts";
+import { rowPrinter } from "../table.ts";
 
 const RESTARTS = [0, 100, 1000];
 const NODE_IDS = ["n0", "n1", "n2", "n3", "n4"];
@@ -129,9 +130,7 @@ function summarize(costs: readonly Cost[]): number[] {
   return [Math.round(median(costs.map((cost) => cost.bytes))), Math.round(micros)];
 }
 
-function printRow(...cells: readonly (string | number)[]): void {
-  console.log(cells.map((cell) => String(cell).padStart(18)).join(""));
-}
+const printRow = rowPrinter(10, 18);
 
 printRow("strategy", "restarts", "delta, bytes", "broadcast, µs", "sync push, bytes", "sync, µs");
 for (const strategy of [tree, direct]) {

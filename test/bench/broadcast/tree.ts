@@ -30,7 +30,8 @@ import { isParentProcess, onAllCores } from "../../support/cores.ts";
 import { watchHeals } from "../../support/heals.ts";
 import { watchSpread } from "../../support/spread.ts";
 import { type Row, ROWS } from "./rows.ts";
-import { median, medianRun, realRun, type Result } from "../runs.ts";
+import { median } from "../median.ts";
+import { medianRun, realRun, type Result } from "../runs.ts";
 
 interface Job {
   readonly row: Row;

@@ -27,7 +27,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shellQuote } from "../../../src/harness/history/text.ts";
-import { median } from "../runs.ts";
+import { median } from "../median.ts";
 import { runEddy } from "../../support/process.ts";
 import { BENCHMARK_NODES } from "./nodes/index.ts";
 import { compileRaft, RAFT_BUGS, raftArgs } from "./raft/index.ts";

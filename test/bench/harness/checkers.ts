@@ -11,6 +11,7 @@ import { summarizeVerdict } from "../../../src/harness/verdict/summary.ts";
 import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
 import { WORKLOAD_NAMES, type WorkloadName } from "../../../src/harness/workloads/index.ts";
 import { CONCURRENCY, generateHistory, INDETERMINATE_FRACTION, NODES } from "./histories.ts";
+import { rowPrinter } from "../table.ts";
 
 const SMALL = 2000;
 const LARGE = 10 * SMALL;
@@ -37,9 +38,7 @@ function measureMs(workload: WorkloadName, operationCount: number): number {
   return bestMs;
 }
 
-function printRow(name: string, ...cells: readonly string[]): void {
-  console.log(name.padEnd(16) + cells.map((cell) => cell.padStart(12)).join(""));
-}
+const printRow = rowPrinter(16, 12);
 
 const requested = process.argv.slice(2);
 const unknown = requested.find((name) => !WORKLOAD_NAMES.some((known) => known === name));

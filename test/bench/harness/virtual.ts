@@ -34,7 +34,7 @@ function formatMetrics(run: TestRun): string {
   return `${messages} messages per operation, p50 ${workload["stable-latencies"]["0.5"]} ms`;
 }
 
-async function countRunSpecs(...args: readonly string[]): Promise<number> {
+async function countRuns(...args: readonly string[]): Promise<number> {
   const search = ["--json", "--challenge", "3c", "--seed", "1", "--time", `${FUZZ_SECONDS}`];
   const { output } = await runCommand("fuzz", "--no-save", ...search, ...args);
   const result: { readonly fuzz: { readonly "run-count": number } } = JSON.parse(output);
@@ -71,8 +71,8 @@ for (const { challenge, runtime: name } of CASES) {
 const go = RUNTIMES.find(({ name }) => name === "Go")!;
 if (Bun.which(go.tool) !== null) {
   const args = ["--store", directory.path, ...go.prepare(directory.path)];
-  const real = await countRunSpecs("--real-time", ...args);
-  const virtual = await countRunSpecs("--virtual", ...args);
+  const real = await countRuns("--real-time", ...args);
+  const virtual = await countRuns("--virtual", ...args);
   const ratio = (virtual / real).toFixed(1).padStart(5);
   console.log(
     `fuzz, Go     ${ratio}×  (${real} real and ${virtual} virtual runs in ${FUZZ_SECONDS} s)`,

@@ -1,6 +1,6 @@
 /** The measurements behind the rows of `make bench`. */
 
-import { median } from "../runs.ts";
+import { median } from "../median.ts";
 import { residentMib } from "../../support/process.ts";
 import { broadcastLine, INIT_LINE, readLine, topologyLine, writeInput } from "./input.ts";
 import { measureUsage, type Runner } from "./runners.ts";

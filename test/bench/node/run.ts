@@ -36,9 +36,9 @@ import {
   type Runner,
 } from "./runners.ts";
 import { printTreeCosts } from "./tree.ts";
+import { rowPrinter } from "../table.ts";
 
-const TITLE_WIDTH = 42;
-const CELL_WIDTH = 16;
+const printLine = rowPrinter(42, 16);
 const MIB = 1024 * 1024;
 
 const { values: options } = parseArgs({
@@ -77,12 +77,12 @@ async function printComparison(): Promise<void> {
     const results = await measureInterleaved(runners, measure, measureOverhead);
     const baseline = results.get(floor);
     const cells = Array.from(results.values(), (result) => formatResult(result, baseline));
-    printLine(title, cells);
+    printLine(title, ...cells);
   }
 
   console.log(`Best of ${rounds} rounds. ×N is a multiple of the floor; lower is better.\n`);
   const names = all.map(({ name }) => name);
-  printLine("", names);
+  printLine("", ...names);
   await printRow("broadcast, burst of 20,000 (µs CPU)", all, burstMicros(20_000));
   await printRow("broadcast, burst of 100,000 (µs CPU)", all, burstMicros(100_000));
   await printRow("broadcast, burst of 1,000,000 (µs CPU)", large, burstMicros(1_000_000));
@@ -126,10 +126,6 @@ function formatResult(result: number, baseline: number | undefined): string {
   return `${Number(result.toPrecision(3))}${ratio}`;
 }
 
-function printLine(title: string, cells: readonly string[]): void {
-  console.log(title.padEnd(TITLE_WIDTH) + cells.map((cell) => cell.padStart(CELL_WIDTH)).join(""));
-}
-
 /** Shows that memory does not grow with the number of messages when no value is new. */
 async function printLongRunMemory(): Promise<void> {
   console.log("\nPeak memory when the same 1,000 values are broadcast repeatedly:");
@@ -141,7 +137,7 @@ async function printLongRunMemory(): Promise<void> {
     for (const runner of eddyRunners("eddy", executable())) {
       cells.push(((await measureUsage(runner, input)).bytes / MIB).toFixed(0));
     }
-    printLine(`after ${count.toLocaleString("en")} messages (MiB)`, cells);
+    printLine(`after ${count.toLocaleString("en")} messages (MiB)`, ...cells);
   }
 }
 

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import packageJson from "../../../package.json";
+import { runBuild } from "../../support/compile.ts";
 
 const BASELINES = join(import.meta.dir, "baselines");
 
@@ -51,7 +52,7 @@ export function idiomaticRunners(): Runner[] {
 export function compileReference(): Runner | undefined {
   if (!isInstalled("cc")) return undefined;
   const path = join(TEMP_DIR, "reference");
-  run("cc", "-O2", "-o", path, join(BASELINES, "reference.c"));
+  runBuild("cc", "-O2", "-o", path, join(BASELINES, "reference.c"));
   return { name: "C", command: [path] };
 }
 
@@ -63,7 +64,7 @@ export function compileBaseline(name: "floor" | "smallest"): Runner {
     ["dist/eddy", path],
   ]);
   const args = packageJson.scripts.compile.split(" ").slice(1);
-  run(process.execPath, ...args.map((arg) => replacements.get(arg) ?? arg));
+  runBuild(process.execPath, ...args.map((arg) => replacements.get(arg) ?? arg));
   return { name, command: [path] };
 }
 
@@ -71,7 +72,7 @@ export function compileBaseline(name: "floor" | "smallest"): Runner {
 export async function measureUsage(runner: Runner, input: string): Promise<Usage> {
   const stdin = join(TEMP_DIR, "stdin");
   const stdout = join(TEMP_DIR, "stdout");
-  run("sh", "-c", `rm -f '${stdin}' '${stdout}'; mkfifo '${stdin}' '${stdout}'`);
+  runBuild("sh", "-c", `rm -f '${stdin}' '${stdout}'; mkfifo '${stdin}' '${stdout}'`);
   const feeder = Bun.spawn(["sh", "-c", `exec cat '${input}' > '${stdin}'`]);
   const reader = Bun.spawn(["sh", "-c", `exec cat < '${stdout}' > /dev/null`]);
   const child = Bun.spawn([...runner.command], {
@@ -84,12 +85,6 @@ export async function measureUsage(runner: Runner, input: string): Promise<Usage
   const usage = child.resourceUsage();
   if (usage === undefined) throw new Error(`Cannot measure ${runner.name}`);
   return { seconds: Number(usage.cpuTime.total) / 1e6, bytes: usage.maxRSS };
-}
-
-/** Runs a command to completion. Throws with its stderr if it fails. */
-function run(...command: readonly string[]): void {
-  const { exitCode, stderr } = Bun.spawnSync([...command]);
-  if (exitCode !== 0) throw new Error(`Cannot run ${command.join(" ")}: ${stderr.toString()}`);
 }
 
 function isInstalled(program: string): boolean {
