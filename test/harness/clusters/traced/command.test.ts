@@ -7,46 +7,16 @@ import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkTracing } from "../../../../src/harness/clusters/traced/support.ts";
-import { emptyDirectory } from "../../../support/directory.ts";
+import { compileBeforeAll } from "../../../support/compile.ts";
+import { emptyDirectory, sharedDirectory } from "../../../support/directory.ts";
 import { executable } from "../../../support/executable.ts";
 import { startIn } from "../../../support/test-command.ts";
 import { canTrace, compileC, isInstalled } from "../../../support/tracing.ts";
 import { isAlive, until } from "../../../support/waiting.ts";
 import { runTest } from "./run.ts";
+import { ECHO, shellNode } from "./shell-node.ts";
 
 const directory = emptyDirectory();
-
-const ECHO = "--virtual --seed 1 -w echo --node-count 1 --time-limit 3".split(" ");
-
-/**
- * The preamble for nodes that are written as shell scripts. `reply FIELDS` reads the next request
- * and replies to it, without a trailing newline. `init` replies to the init request, and does
- * write the newline.
- */
-const SHELL_NODE = String.raw`#!/bin/sh
-reply() {
-  read -r line
-  src=$(echo "$line" | sed 's/.*"src":"\([^"]*\)".*/\1/')
-  id=$(echo "$line" | sed 's/.*"msg_id":\([0-9]*\).*/\1/')
-  printf '{"src":"n0","dest":"%s","body":{%s,"in_reply_to":%s}}' "$src" "$1" "$id"
-}
-init() { reply '"type":"init_ok"'; echo; }
-`;
-
-function shellNode(script: string): readonly string[] {
-  const path = join(directory, "node.sh");
-  writeFileSync(path, `${SHELL_NODE}${script}\n`, { mode: 0o755 });
-  return ["--bin", path];
-}
-
-/** Runs a traced test under one of container.c's seccomp profiles, which imitate containers. */
-function runUnder(profile: string): readonly [exitCode: number, errors: string] {
-  const container = join(directory, "container");
-  compileC(join(import.meta.dir, "container.c"), container);
-  const eddy = [executable(), "test", ...ECHO, "--bin", executable()];
-  const { exitCode, stderr } = Bun.spawnSync([container, profile, ...eddy], { cwd: directory });
-  return [exitCode, stderr.toString().replaceAll(/\s+/gu, " ")];
-}
 
 test("explains why tracing is unavailable on an unsupported OS or CPU", async () => {
   expect(await checkTracing("darwin", "arm64")).toBe("tracing needs Linux, and this is macOS");
@@ -65,7 +35,7 @@ describe.if(canTrace)("a traced node", () => {
   });
 
   test("gets different random bytes after a restart", async () => {
-    const node = shellNode("od -An -N8 -tx8 /dev/urandom >&2; init; sleep 100");
+    const node = shellNode(directory, "od -An -N8 -tx8 /dev/urandom >&2; init; sleep 100");
     const steps = ["--rate", "0", "--scenario", "1s kill n0; 2s restart n0"];
     await startIn(directory, [...ECHO, ...steps, ...node]).ended;
     const log = readFileSync(join(directory, "store/latest/node-logs/n0.log"), "utf8");
@@ -91,7 +61,7 @@ describe.if(canTrace)("a traced node", () => {
     ],
     ["never replies", "sleep 100", /did not reply to init/u],
   ])("that %s gets the same diagnosis as in real time", async (_, script, expected) => {
-    const { exitCode, output } = await runTest(...ECHO, ...shellNode(script));
+    const { exitCode, output } = await runTest(...ECHO, ...shellNode(directory, script));
     expect([exitCode, output]).toEqual([3, expect.stringMatching(expected)]);
   });
 
@@ -104,22 +74,35 @@ describe.if(canTrace)("a traced node", () => {
   });
 
   test("that eddy cannot start for lack of file descriptors gets advice to raise ulimit -n", () => {
-    const eddy = [executable(), "test", ...ECHO, "--node-count", "25", ...shellNode("sleep 100")];
+    const eddy = [
+      executable(),
+      "test",
+      ...ECHO,
+      "--node-count",
+      "25",
+      ...shellNode(directory, "sleep 100"),
+    ];
     const limited = ["/bin/sh", "-c", 'ulimit -n 60 && exec "$@"', "sh", ...eddy];
     const { exitCode, stderr } = Bun.spawnSync(limited, { cwd: directory });
     expect([exitCode, stderr.toString()]).toEqual([3, expect.stringContaining("try: ulimit -n")]);
   });
 
-  test("in a busy loop stops the test, with advice to run without --virtual", async () => {
-    const { exitCode, output } = await runTest(...ECHO, ...shellNode("init; while :; do :; done"));
+  test("that hits a limit of the tracer gets advice to run without --virtual", async () => {
+    const { exitCode, output } = await runTest(
+      ...ECHO,
+      ...shellNode(directory, "init; kill -s STOP $$"),
+    );
     expect(exitCode).toBe(3);
-    expect(output.replaceAll(/\s+/gu, " ")).toMatch(/Node n0 .* busy loop .* without --virtual/u);
+    expect(output.replaceAll(/\s+/gu, " ")).toMatch(/Node n0 was stopped .* without --virtual/u);
   });
 
   test.each(["SIGINT", "SIGKILL"] as const)("is killed when eddy receives %s", async (signal) => {
     const pidFile = join(directory, "pids");
     const script = `sleep 1000 & echo $$ $! >${pidFile}.new; mv ${pidFile}.new ${pidFile}`;
-    const run = startIn(directory, [...ECHO, ...shellNode(`${script}; while :; do :; done`)]);
+    const run = startIn(directory, [
+      ...ECHO,
+      ...shellNode(directory, `${script}; while :; do :; done`),
+    ]);
     await until(() => existsSync(pidFile));
     run.process.kill(signal);
     const { errors } = await run.ended;
@@ -131,6 +114,16 @@ describe.if(canTrace)("a traced node", () => {
 });
 
 describe.if(canTrace && isInstalled("cc", "the container tests"))("in a container", () => {
+  const container = join(sharedDirectory(), "container");
+  compileBeforeAll(() => compileC(join(import.meta.dir, "container.c"), container));
+
+  /** Runs a traced test under one of container.c's seccomp profiles, which imitate containers. */
+  function runUnder(profile: string): readonly [exitCode: number, errors: string] {
+    const eddy = [executable(), "test", ...ECHO, "--bin", executable()];
+    const { exitCode, stderr } = Bun.spawnSync([container, profile, ...eddy], { cwd: directory });
+    return [exitCode, stderr.toString().replaceAll(/\s+/gu, " ")];
+  }
+
   test.each([
     ["docker", "pidfd_getfd"],
     ["no-ptrace", "ptrace"],

@@ -2,9 +2,10 @@
  * Compares the tracer's system call handlers with the real kernel, using the cases in syscalls.c.
  */
 
-import { beforeAll, describe, expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { compileBeforeAll } from "../../../support/compile.ts";
 import { sharedDirectory } from "../../../support/directory.ts";
 import { canTrace, compileC, isInstalled } from "../../../support/tracing.ts";
 import { type Trace, trace, type TraceOptions } from "./trace.ts";
@@ -12,7 +13,7 @@ import { type Trace, trace, type TraceOptions } from "./trace.ts";
 describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced system calls", () => {
   const directory = sharedDirectory();
   const program = join(directory, "syscalls");
-  beforeAll(() => compileC(join(import.meta.dir, "syscalls.c"), program));
+  compileBeforeAll(() => compileC(join(import.meta.dir, "syscalls.c"), program));
 
   function run(name: string, options: Partial<TraceOptions> = {}): Promise<Trace> {
     return trace([program, name], { logDirectory: directory, ...options });

@@ -1,0 +1,16 @@
+/** The watchdog reports a busy loop only after seconds of CPU time, so this test is slow. */
+
+import { expect, test } from "bun:test";
+import { emptyDirectory } from "../../../support/directory.ts";
+import { canTrace } from "../../../support/tracing.ts";
+import { runTest } from "./run.ts";
+import { ECHO, shellNode } from "./shell-node.ts";
+
+const directory = emptyDirectory();
+
+test.if(canTrace)("a busy loop stops the test, with advice to run without --virtual", async () => {
+  const node = shellNode(directory, "init; while :; do :; done");
+  const { exitCode, output } = await runTest(...ECHO, ...node);
+  expect(exitCode).toBe(3);
+  expect(output.replaceAll(/\s+/gu, " ")).toMatch(/Node n0 .* busy loop .* without --virtual/u);
+});
