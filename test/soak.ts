@@ -1,7 +1,7 @@
 /**
  * `make soak`: runs the slow and randomised tests on all cores for HOURS hours (default 0.1).
  *
- * The fixed suites, which do a fixed amount of work, run first. Every fixed suite runs, even if
+ * The `*.slow.ts` files, which do a fixed amount of work, run first. All of them run, even if
  * that takes more than HOURS hours. For the remaining time, the randomised suites take turns, with
  * fresh seeds on each turn. The output of each failure is saved in `store/soak/`, together with a
  * command that reproduces the failure. The exit code is 1 if anything failed.
@@ -38,22 +38,11 @@ const slowTests = [...new Bun.Glob("test/**/*.slow.ts").scanSync(ROOT)]
   .toSorted()
   .map((path): Suite => ({ name: basename(path, ".slow.ts"), args: ["test", `./${path}`] }));
 
-const fixedSuites: Suite[] = [
-  { name: "explorer", args: ["test/explore.ts"] },
-  { name: "mutations", args: ["test/explore/mutations.ts"] },
-  { name: "simulator", args: ["test/simulator.ts", "--seeds", "1000", "--cores", "1"] },
-  { name: "Elle", args: ["test/harness/checkers/txn/elle.ts"] },
-  { name: "Maelstrom", args: ["test/harness/verdict/maelstrom.ts"] },
-  { name: "releases", args: ["test/releases/soak.ts"] },
-  { name: "tracer", args: ["test/harness/clusters/traced/soak.ts"] },
-  ...slowTests,
-];
-
 let slices = 0;
 
 /**
  * Returns the next randomised suite in the rotation. The suite gets seeds that are higher than any
- * that the fixed suites use.
+ * that the slow tests use.
  */
 function nextSlice(leftSeconds: number): Suite {
   const seed = String((slices + 1) * SEEDS_PER_SLICE);
@@ -70,8 +59,8 @@ function nextSlice(leftSeconds: number): Suite {
 }
 
 /**
- * The suites print lines such as "count: 120 schedules". This map holds the total for each unit,
- * such as "schedules".
+ * The randomised suites print lines such as "count: 120 schedules". This map holds the total for
+ * each unit, such as "schedules".
  */
 const counts = new Map<string, number>();
 const failures: string[] = [];
@@ -100,13 +89,13 @@ async function run({ name, args }: Suite): Promise<void> {
 async function work(): Promise<void> {
   for (;;) {
     const leftSeconds = (endMs - performance.now()) / 1000;
-    if (leftSeconds <= 0 && fixedSuites.length === 0) return;
-    await run(fixedSuites.shift() ?? nextSlice(leftSeconds));
+    if (leftSeconds <= 0 && slowTests.length === 0) return;
+    await run(slowTests.shift() ?? nextSlice(leftSeconds));
   }
 }
 
 await Promise.all(Array.from({ length: availableParallelism() }, work));
 const sums = [...counts].map(([unit, count]) => `${count.toLocaleString("en")} ${unit}`);
-console.log(`\n${sums.join(", ")}; ${failures.length} runs failed`);
+console.log(`\n${[...sums, `${failures.length} runs failed`].join(", ")}`);
 for (const failure of failures) console.log(failure);
 process.exit(failures.length > 0 ? 1 : 0);

@@ -14,5 +14,5 @@ test.each(MUTATIONS)("the text to mutate occurs exactly once: $name", async ({ f
 });
 
 test.each(MUTATIONS.slice(0, 2))("a single fault exposes the mutation: $name", (mutation) => {
-  expect(runExplorer(mutation, 1)).toStartWith("bun test/explore.ts --repeat ");
+  expect(runExplorer(mutation)).toStartWith("bun test/explore.ts --repeat ");
 });

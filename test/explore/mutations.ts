@@ -2,9 +2,6 @@
  * Mutation testing for the explorer (test/explore.ts): injects one protocol bug at a time and
  * checks that the explorer catches the bug.
  *
- *     bun test/explore/mutations.ts            all mutations
- *     bun test/explore/mutations.ts parent     only those with "parent" in their name
- *
  * A mutation replaces a snippet of source code. No file is modified: the explorer runs in a child
  * process, where a Bun plugin applies the replacement on load.
  */
@@ -86,7 +83,7 @@ export const MUTATIONS: readonly Mutation[] = [
 ];
 
 /** Time limit per mutation. */
-const TIMEOUT_SECONDS = 300;
+export const TIMEOUT_MS = 300_000;
 
 const ROOT = join(import.meta.dir, "../..");
 
@@ -105,37 +102,18 @@ function mutate(source: string, { name, from, to }: Mutation): string {
  * Runs the explorer on a mutant, and returns the command that reproduces the first failure. If
  * there is no failure, returns the explorer's stderr, or "not caught" if stderr is empty.
  */
-export function runExplorer(mutation: Mutation, deviations = 2): string {
+export function runExplorer(mutation: Mutation): string {
   const preload = ["--preload", import.meta.path];
-  const args = ["test/explore.ts", "--first", "--deviations", String(deviations)];
+  const args = ["test/explore.ts", "--first", "--deviations", "1"];
   if (mutation.scenario !== undefined) args.push("--scenario", mutation.scenario);
   const { stdout, stderr } = Bun.spawnSync([process.execPath, ...preload, ...args], {
     cwd: ROOT,
     env: { ...process.env, MUTATION: mutation.name },
-    timeout: TIMEOUT_SECONDS * 1000,
+    timeout: TIMEOUT_MS,
   });
   const output = stdout.toString().trim();
   const found = output.split("\n").findLast((line) => line.includes("--repeat"));
   return found ?? (stderr.toString() || "not caught");
-}
-
-function main(): void {
-  const filter = process.argv[2] ?? "";
-  const chosen = MUTATIONS.filter(({ name }) => name.includes(filter));
-  if (chosen.length === 0) {
-    console.error(`No mutation has "${filter}" in its name.`);
-    process.exit(1);
-  }
-  let missed = 0;
-  for (const mutation of chosen) {
-    const startMs = performance.now();
-    const found = runExplorer(mutation);
-    if (!found.includes("--repeat")) missed++;
-    const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    console.log(`${mutation.name}\n    ${found} (${seconds} s)`);
-  }
-  console.log(`${chosen.length - missed} of ${chosen.length} mutations caught`);
-  process.exit(missed > 0 ? 1 : 0);
 }
 
 /**
@@ -157,4 +135,3 @@ function registerMutation(mutation: Mutation): void {
 
 const activeMutation = MUTATIONS.find(({ name }) => name === process.env["MUTATION"]);
 if (activeMutation !== undefined) registerMutation(activeMutation);
-else if (import.meta.main) main();

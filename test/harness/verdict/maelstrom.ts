@@ -3,10 +3,6 @@
  * eddy's checkers on small random histories of every workload, and compares the results with the
  * verdicts that Maelstrom gave for the same histories. Both the histories and Maelstrom's verdicts
  * are read from a recording. The histories were generated so as to contain many anomalies.
- *
- *     bun test/harness/verdict/maelstrom.ts     checks all histories
- *
- * Exits with 1 if any verdict differs.
  */
 
 import { readFileSync } from "node:fs";
@@ -74,11 +70,4 @@ function predictValidity(
     if (error instanceof HistoryError) return "unknown";
     throw error;
   }
-}
-
-if (import.meta.main) {
-  const { count, mismatches } = compareWithMaelstrom();
-  for (const text of mismatches) console.log("FAIL", text);
-  console.log(`count: ${count} verdicts compared with Maelstrom`);
-  process.exit(mismatches.length > 0 ? 1 : 0);
 }

@@ -1,16 +1,9 @@
-/**
- * Compares eddy's verdicts with those of Elle 0.2.2, on runs that were recorded with Maelstrom. To
- * check every run under every consistency model:
- *
- *     bun test/harness/checkers/txn/elle.ts
- *
- * Exits with status 1 if any verdict differs.
- */
+/** Compares eddy's verdicts with those of Elle 0.2.2, on runs that were recorded with Maelstrom. */
 
 import { type EdnMap, writeEdn } from "../../../../src/harness/history/edn.ts";
 import { parseModels } from "../../../../src/harness/checkers/txn/models.ts";
 import { checkWorkload, workloadResults } from "../../verdict/histories.ts";
-import { recordedRuns, type RecordedCase, type TransactionWorkload } from "./recorded.ts";
+import { type RecordedCase, type TransactionWorkload } from "./recorded.ts";
 
 export const WORKLOADS = ["txn-list-append", "txn-rw-register"] as const;
 
@@ -59,18 +52,3 @@ export function compareWithElle(
 function formatValidity(name: string, model: string, verdict: EdnMap): string {
   return `${name} ${model} ${writeEdn(verdict.get("valid?") ?? null)}`;
 }
-
-async function main(): Promise<void> {
-  let count = 0;
-  const mismatches: string[] = [];
-  for (const workload of WORKLOADS) {
-    const { ours, theirs } = compareWithElle(workload, await recordedRuns(workload));
-    count += ours.length;
-    mismatches.push(...ours.filter((text, index) => text !== theirs[index]));
-  }
-  for (const text of mismatches) console.log("FAIL", text);
-  console.log(`count: ${count} Elle verdicts`);
-  process.exit(mismatches.length > 0 ? 1 : 0);
-}
-
-if (import.meta.main) await main();
