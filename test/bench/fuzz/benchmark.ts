@@ -1,7 +1,7 @@
 /**
- * Measures `eddy fuzz` on the buggy nodes in nodes/ and raft/: how many bugs it finds, and how small the
- * shrunk runs are. For each bug, the fuzzer prints a command to reproduce it, so this script also
- * measures how reliably that command works.
+ * Measures `eddy fuzz` on the buggy nodes in nodes/ and raft/: how many bugs it finds, and how
+ * small the shrunk runs are. For each bug, the fuzzer prints a command to reproduce it, so this
+ * script also measures how reliably that command works.
  *
  * With --correct, the script instead checks that the fuzzer reports nothing for correct nodes. The
  * correct nodes are the examples, the built-in node, and each buggy node's "twin", which is the
