@@ -88,7 +88,10 @@ function describeCaveats(result: FuzzReport): readonly string[] {
   }
   if (gaps.length === 0) return sentences;
   const missing = gaps.map(({ text }) => text);
-  const advice = signalExitCode === undefined ? ` Try --time ${suggestSeconds(gaps)}.` : "";
+  const advice =
+    verdictCode(result) === ExitCode.valid && signalExitCode === undefined
+      ? ` Try --time ${suggestSeconds(gaps)}.`
+      : "";
   return [`Not covered: ${formatList(missing, "and")}.${advice}`, ...sentences];
 }
 
