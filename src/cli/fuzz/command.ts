@@ -19,6 +19,7 @@ import { type TestCommand } from "../spec/settings.ts";
 interface FuzzSettings {
   seconds: number;
   jobs: number | undefined;
+  skipsStartupFailures: boolean;
   isRealTime: boolean;
   injectsFaults: boolean;
   savesFindings: boolean;
@@ -34,6 +35,7 @@ export interface FuzzCommand extends FuzzOptions, Pick<TestCommand, "output" | "
 const DEFAULTS: FuzzSettings = {
   seconds: 60,
   jobs: undefined,
+  skipsStartupFailures: false,
   isRealTime: false,
   injectsFaults: true,
   savesFindings: true,
@@ -57,6 +59,11 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
     ...set("jobs", integer(1)),
     default: "as many as the machine can sustain",
   }),
+  defineOption(
+    "--skip-startup-failures",
+    "discard the runs in which a node fails during start-up, unless no run can start",
+    set("skipsStartupFailures", enable),
+  ),
   defineOption("--real-time", "never use virtual time", set("isRealTime", enable)),
   defineOption(
     "--no-faults",

@@ -10,6 +10,7 @@ import { formatList, toSentence } from "../../harness/history/text.ts";
 import { REPLAY_TEXTS } from "../../harness/shrink/shrink.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
+import { explainStartup } from "./startup.ts";
 
 interface Context {
   readonly space: Pick<SearchSpace, "base" | "challenge">;
@@ -98,7 +99,8 @@ function describeFailure(conclusion: Conclusion): readonly string[] {
   }
   const { failure, spec } = conclusion.finding;
   return (
-    conclusion.shrunk?.paragraphs ?? [
+    conclusion.shrunk?.paragraphs ??
+    explainStartup(conclusion.finding) ?? [
       toSentence(failure.text, spec.nodes),
       "No smaller failing run was found in the time available.",
     ]

@@ -1,0 +1,32 @@
+import { expect, test } from "bun:test";
+import { emptyDirectory } from "../../support/directory.ts";
+import { runEddy } from "../../support/process.ts";
+
+const directory = emptyDirectory();
+
+async function fuzz(line: string, ...args: readonly string[]) {
+  const fuzzArgs = ["fuzz", "--json", "--seed", "1", ...line.split(" "), ...args];
+  const { exitCode, stdout, stderr } = await runEddy("", fuzzArgs, { cwd: directory });
+  return { exitCode, text: stderr.replaceAll("\n", " "), ...JSON.parse(stdout) };
+}
+
+test("a search that is too short for the basics says so, and still exits with 0", async () => {
+  // With one job, the budget is spent before the second run of a second can end.
+  const result = await fuzz("-w echo --nemesis partition --real-time --jobs 1 --time 1");
+  expect(result.exitCode).toBe(0);
+  expect(result.fuzz).toMatchObject({
+    "not-covered": ["run-count", "burst", "long-partition"],
+    "suggested-time": 30,
+  });
+  expect(result.text).toContain("Valid, but incomplete: no finding after 1 run");
+  expect(result.text).toContain(
+    "a burst of requests in real time and a partition of 5 s. Try --time 30.",
+  );
+});
+
+test("a node that cannot start is reported without a search or a timeline", async () => {
+  const { exitCode, text, finding } = await fuzz("--challenge 3c --real-time --command", "exit 7");
+  expect(exitCode).toBe(3);
+  expect(finding).toMatchObject({ status: "confirmed", "operation-count": 0 });
+  expect(text).toContain("No attempt to start the nodes succeeded");
+});
