@@ -6,7 +6,7 @@ import { type Library, provideLibrary } from "../clusters/in-process/library/pro
 import { printable } from "../history/text.ts";
 import { registerWorkload, type WorkloadName } from "../workloads/index.ts";
 import { parseDefinition } from "./definition.ts";
-import { UserCode, WorkloadError } from "./user-code.ts";
+import { type TimeLimits, UserCode, WorkloadError } from "./user-code.ts";
 import { toWorkload } from "./workload.ts";
 
 /** The workloads that this process has loaded, by real path. */
@@ -15,15 +15,19 @@ const loaded = new Map<string, WorkloadName>();
 /**
  * Runs the file, registers its workload and returns the workload's name. Call this before loading a
  * node's program. A mistake in the file throws a WorkloadError, either now or when the harness calls
- * the function at fault. `timeLimitMs` applies to each such call.
+ * the function at fault.
  */
-export function loadWorkload(path: string, library: Library, timeLimitMs?: number): WorkloadName {
+export function loadWorkload(
+  path: string,
+  library: Library,
+  timeLimits?: TimeLimits,
+): WorkloadName {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new WorkloadError(`There is no workload file at ${printable(path)}`);
   }
   return loaded.getOrInsertComputed(realpathSync(path), (realPath) => {
     provideLibrary(library);
-    const code = new UserCode(realPath, timeLimitMs);
+    const code = new UserCode(realPath, timeLimits);
     const cached = new Set(Object.keys(require.cache));
     try {
       return code.run("load", () => {

@@ -19,6 +19,9 @@ export type Place = "load" | "generate" | "step" | "partition" | "check";
  */
 const TIME_LIMIT_MS = 5000;
 
+/** Overrides the time limit, in milliseconds, for some places. */
+export type TimeLimits = Readonly<Partial<Record<Place, number>>>;
+
 /** A long job is given a new time limit after this long. */
 const SLICE_MS = 50;
 
@@ -26,12 +29,12 @@ const MAX_PROBLEM_LENGTH = 600;
 
 export class UserCode {
   readonly #path: string;
-  readonly #timeLimitMs: number;
+  readonly #timeLimits: TimeLimits;
 
   /** `path` must be the file's real path, as it appears in stack traces. */
-  constructor(path: string, timeLimitMs: number = TIME_LIMIT_MS) {
+  constructor(path: string, timeLimits: TimeLimits = {}) {
     this.#path = path;
-    this.#timeLimitMs = timeLimitMs;
+    this.#timeLimits = timeLimits;
   }
 
   /**
@@ -39,6 +42,7 @@ export class UserCode {
    * sees the real globals, even if an in-process node has just run.
    */
   run<Result>(place: Place, work: () => Result): Result {
+    const limitMs = this.#timeLimits[place] ?? TIME_LIMIT_MS;
     let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
     const attempt = (): void => {
       try {
@@ -47,9 +51,9 @@ export class UserCode {
         outcome = { error };
       }
     };
-    outsideProcess(() => void engine.runInTime(attempt, this.#timeLimitMs))();
+    outsideProcess(() => void engine.runInTime(attempt, limitMs))();
     if (outcome !== undefined && "result" in outcome) return outcome.result;
-    const timeout = `it did not finish within ${this.#timeLimitMs / 1000} s, so it may be in an infinite loop`;
+    const timeout = `it did not finish within ${limitMs / 1000} s, so it may be in an infinite loop`;
     throw this.#toError(place, outcome === undefined ? timeout : outcome.error);
   }
 

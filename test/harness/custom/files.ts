@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadWorkload } from "../../../src/harness/custom/load.ts";
+import { type TimeLimits } from "../../../src/harness/custom/user-code.ts";
 import { type WorkloadName } from "../../../src/harness/workloads/index.ts";
 import * as testing from "../../../src/testing.ts";
 
@@ -28,10 +29,14 @@ export default defineWorkload({
 let count = 0;
 
 /** Loads a file with this text, after giving its workload a name that no other test uses. */
-export function loadSource(directory: string, source: string, timeLimitMs?: number): WorkloadName {
+export function loadSource(
+  directory: string,
+  source: string,
+  timeLimits?: TimeLimits,
+): WorkloadName {
   const path = join(directory, `workload-${++count}.ts`);
   writeFileSync(path, source.replace('"queue"', `"queue-${count}"`));
-  return loadWorkload(path, LIBRARY, timeLimitMs);
+  return loadWorkload(path, LIBRARY, timeLimits);
 }
 
 /** The text of a file whose workload has these members, which start on line 2. */

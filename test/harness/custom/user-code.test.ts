@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
 import { loadWorkload } from "../../../src/harness/custom/load.ts";
-import { WorkloadError } from "../../../src/harness/custom/user-code.ts";
+import { type TimeLimits, WorkloadError } from "../../../src/harness/custom/user-code.ts";
 import { describeFailure } from "../../../src/harness/errors.ts";
 import { execute } from "../../../src/harness/execute.ts";
 import { completeSpec } from "../../../src/harness/spec.ts";
@@ -19,9 +19,9 @@ function pingNode(host: Host): Node {
 }
 
 /** Loads and runs a workload, and returns what eddy prints about its mistake. */
-async function findMistake(source: string): Promise<string> {
+async function findMistake(source: string, timeLimits?: TimeLimits): Promise<string> {
   try {
-    const workload = loadSource(directory, source, source.includes("for (;;)") ? 200 : undefined);
+    const workload = loadSource(directory, source, timeLimits);
     const spec = completeSpec({ workload, nodes: ["n0"], timeLimitSeconds: 1, clock: "virtual" });
     return (await execute(spec, inProcessBackend(pingNode))).summary.headline;
   } catch (error) {
@@ -32,7 +32,6 @@ async function findMistake(source: string): Promise<string> {
 
 const GENERATE = 'generate: () => ({ type: "ping" }),';
 const REPLY = 'reply: { type: "ping_ok" }';
-const LOOP = "it did not finish within 0.2 s";
 
 function withStep(body: string, more = ""): string {
   return `${GENERATE} model: { initial: { items: [] }, step(state, request) {\n${body} }, ${more} }`;
@@ -41,7 +40,6 @@ function withStep(body: string, more = ""): string {
 test.each([
   [`${GENERATE}\ncheck() { ) }`, ":3, while loading: "],
   ["generate: missing", ":2, while loading: missing is not defined"],
-  ["generate: (() => { for (;;); })()", `, while loading: ${LOOP}`],
   ["check() {}", ", while loading: generate must be a function, but is undefined"],
   [GENERATE, ", while loading: the workload needs a model, a check or both"],
   [`${GENERATE} chek() {}`, ', while loading: the workload has the unknown key "chek"'],
@@ -58,7 +56,6 @@ test.each([
   [`${GENERATE} model: { initial: new Set() }`, ", while loading: model.initial must be JSON"],
   ['check() {}, generate() {\nthrow new Error("oops") }', ":3, in generate: oops"],
   ['check() {}, generate() { throw "text" }', ", in generate: text"],
-  ["check() {}, generate() { for (;;); }", `, in generate: ${LOOP}`],
   [
     "check() {}, generate: () => ({ a: 1 })",
     ', in generate: the request must be an object with a string "type", but is { a: 1 }',
@@ -72,7 +69,6 @@ test.each([
     ", in generate: the request must not have",
   ],
   [withStep("return state.a.b"), ":3, in step: undefined is not an object"],
-  [withStep("for (;;);"), `, in step: ${LOOP}`],
   [
     withStep(`state.items.push(1);\nreturn { state, ${REPLY} }`),
     ":3, in step: it changed the state",
@@ -93,9 +89,7 @@ test.each([
     withStep("", "partition: ({ a }) => a"),
     ', in partition: the key of {"type":"ping"} must be JSON',
   ],
-  [withStep("", "partition() { for (;;); }"), `, in partition: ${LOOP}`],
   [`${GENERATE}\ncheck: (all) => all.a.b`, ":3, in check: undefined is not an object"],
-  [`${GENERATE} check() { for (;;); }`, `, in check: ${LOOP}`],
   [
     `${GENERATE} check: () => false`,
     ", in check: it must return { message, operations } or nothing",
@@ -107,6 +101,17 @@ test.each([
   ],
 ])("blames the workload file for %j", async (members, start) => {
   expect(await findMistake(withMembers(members))).toStartWith(start);
+});
+
+test.each([
+  ["load", "while loading", "generate: (() => { for (;;); })()"],
+  ["generate", "in generate", "check() {}, generate() { for (;;); }"],
+  ["step", "in step", withStep("for (;;);")],
+  ["partition", "in partition", withStep("", "partition() { for (;;); }")],
+  ["check", "in check", `${GENERATE} check() { for (;;); }`],
+])("interrupts an infinite loop in %s", async (place, where, members) => {
+  const mistake = await findMistake(withMembers(members), { [place]: 100 });
+  expect(mistake).toStartWith(`, ${where}: it did not finish within 0.1 s`);
 });
 
 test.each([
