@@ -1,5 +1,6 @@
 /** Saves and stores the finding of a command, and tells the user how to replay it. */
 
+import { failedAtStartup } from "../../harness/fuzz/suspects.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { type RunSpec } from "../../harness/spec.ts";
 import { formatReplayCommand, formatTestCommand } from "../spec/repeat.ts";
@@ -39,8 +40,8 @@ export function keepFinding(
       return undefined;
     }
   };
-  // Every run would show that a node cannot start, and the cause is often a typo in the command.
-  const isWorthSaving = directory !== undefined && finding.failure.type !== "no-start";
+  // Every run tests the start-up, and a failure there is often just a typo in the command.
+  const isWorthSaving = directory !== undefined && !failedAtStartup(trial);
   const savedPath =
     finding.path ?? (isWorthSaving ? attempt(() => saveFinding(finding, directory)) : undefined);
   const stored = attempt(() => storeFinding(finding, trial, store));

@@ -5,6 +5,7 @@ import { type Pool } from "../pool/pool.ts";
 import { abortAfter } from "../shrink/deadline.ts";
 import { conclude, withoutShrinking, type Conclusion } from "./conclude.ts";
 import { type RerunContext } from "./confirm.ts";
+import { type Gap } from "./gaps.ts";
 import { replayFinding, type Replay, type SavedFinding } from "./replay.ts";
 import {
   FOLLOW_UP_MS,
@@ -63,7 +64,8 @@ export async function fuzz(
   }
   const searched = search.result();
   const undecided = searched.undecided ?? replays.find((replay) => replay.undecided)?.undecided;
-  const result = { ...searched, undecided, replays, searchMs: elapsedMs() - replayMs };
+  const gaps = withReplayGap(searched.gaps, replays, replayMs / 1000);
+  const result = { ...searched, undecided, gaps, replays, searchMs: elapsedMs() - replayMs };
   const { finding } = result;
   // Saved slow convergence is reported unless the search has found something worse.
   const replayed = regression ?? replays.find((replay) => replay.conclusion)?.conclusion;
@@ -86,19 +88,35 @@ export async function fuzz(
  */
 async function replayAll(
   saved: readonly SavedFinding[],
-  { options: { seconds, jobs }, pool, signal }: RerunContext,
+  { options, pool, signal }: RerunContext,
   observer: FuzzObserver,
 ): Promise<readonly Replay[]> {
-  const budget = abortAfter(seconds * 1000, signal);
+  const budget = abortAfter(options.seconds * 1000, signal);
   const replays: Replay[] = [];
   for (const finding of saved) {
     observer.onStatus?.(`Replaying ${finding.path}`);
-    const replay = await replayFinding(finding, pool, budget.aborted ? budget : signal, { jobs });
+    const replay = await replayFinding(finding, pool, budget.aborted ? budget : signal, options);
     replays.push(replay);
     observer.onReplay?.(replay);
     if (isRegression(replay)) break;
   }
   return replays;
+}
+
+/** Adds the replays' time to the search's estimates, and adds a gap if any replay is unfinished. */
+function withReplayGap(
+  gaps: readonly Gap[],
+  replays: readonly Replay[],
+  replaySeconds: number,
+): readonly Gap[] {
+  const adjusted = gaps.map((gap) => ({
+    ...gap,
+    seconds: gap.seconds + Math.floor(replaySeconds),
+  }));
+  const count = replays.filter(({ isComplete }) => !isComplete).length;
+  if (count === 0) return adjusted;
+  const seconds = (2 * replaySeconds * replays.length) / Math.max(1, replays.length - count);
+  return [{ name: "replays", text: pluralize(count, "saved finding"), seconds }, ...adjusted];
 }
 
 function isRegression({ finding }: Replay): boolean {

@@ -5,7 +5,7 @@ import { type Basic } from "./schedule.ts";
 import { type FuzzOptions } from "./space.ts";
 
 export interface Gap {
-  readonly name: Basic["name"] | "run-count";
+  readonly name: Basic["name"] | "run-count" | "replays";
   /** A noun phrase for what is missing. */
   readonly text: string;
   /** An estimate of the time budget that would close the gap. */

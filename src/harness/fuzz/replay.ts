@@ -13,13 +13,12 @@ import { type Failure } from "../workloads/failure.ts";
 import { withoutShrinking, type Conclusion } from "./conclude.ts";
 import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { type Reproduction } from "./reproduce.ts";
-import { makeSearchSpace } from "./space.ts";
-import { suspectsIn, withLongRecovery } from "./suspects.ts";
+import { makeSearchSpace, type FuzzOptions } from "./space.ts";
+import { failedAtStartup, suspectsIn, withLongRecovery } from "./suspects.ts";
 
-export interface ReplayOptions extends Partial<Omit<Reproduction, "spec">> {
-  /** The maximum number of concurrent runs, if the pool has one. */
-  readonly jobs?: number | undefined;
-}
+type SearchOptions = Pick<FuzzOptions, "jobs" | "skipsStartupFailures">;
+
+export type ReplayOptions = Partial<Omit<Reproduction, "spec"> & SearchOptions>;
 
 export interface Judgement {
   /** The failure to report. It need not be the expected one. */
@@ -30,7 +29,7 @@ export interface Judgement {
   readonly dismissedCount: number;
   /** The clock of each run that finished. */
   readonly clocks: readonly ClockKind[];
-  /** False if the signal aborted before the replay had a result. */
+  /** False if there is no finding, but a run was aborted or skipped. */
   readonly isComplete: boolean;
 }
 
@@ -42,9 +41,9 @@ export async function judge(
   spec: RunSpec,
   pool: Pool,
   signal: AbortSignal,
-  { base = spec, failure: expected, runCount = 1, jobs }: ReplayOptions = {},
+  { base = spec, failure: expected, runCount = 1, jobs, skipsStartupFailures }: ReplayOptions = {},
 ): Promise<Judgement> {
-  const isRealTime = spec.clock === "real" ? pool.hasRealTime : pool.clock === "real";
+  const isRealTime = usesRealTime(spec, pool);
   const found = new AbortController();
   const space = makeSearchSpace(base, new Set());
   const options = { space, seconds: Infinity, maxRuns: runCount, jobs };
@@ -66,6 +65,7 @@ export async function judge(
     for (const run of runs) {
       const trial = await run;
       if (trial === undefined) break;
+      if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
       const suspects = suspectsIn(trial, base);
       const failure = suspects.find((other) => isExpected(other, expected)) ?? suspects[0];
@@ -85,6 +85,10 @@ export async function judge(
   }
   const isComplete = finding !== undefined || (clocks.length === runCount && !signal.aborted);
   return { finding, undecided, dismissedCount, clocks, isComplete };
+}
+
+function usesRealTime({ clock }: RunSpec, pool: Pool): boolean {
+  return clock === "real" ? pool.hasRealTime : pool.clock === "real";
 }
 
 function isExpected(failure: Failure, expected: ReplayOptions["failure"]): boolean {
@@ -120,9 +124,9 @@ export async function replayFinding(
   saved: SavedFinding,
   pool: Pool,
   signal: AbortSignal,
-  options: Pick<ReplayOptions, "jobs" | "runCount"> = {},
+  options: Omit<ReplayOptions, "base" | "failure"> = {},
 ): Promise<Replay> {
-  const isRealTime = saved.spec.clock === "real" ? pool.hasRealTime : pool.clock === "real";
+  const isRealTime = usesRealTime(saved.spec, pool);
   const { runCount = Math.max(saved.runCount, isRealTime ? MIN_REAL_TIME_RUNS : 1) } = options;
   const judgement = await judge(saved.spec, pool, signal, { ...saved, ...options, runCount });
   const { finding } = judgement;

@@ -9,6 +9,7 @@ import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
+import { shrinkInProcess } from "../shrink/in-process.ts";
 
 /** A node that answers each type of request with a fixed body, or ignores it if that is null. */
 function answering(replies: Readonly<Record<string, Body | null>>): NodeFactory {
@@ -91,8 +92,26 @@ test("the fuzzer starts no replay once its time budget is spent", async () => {
   const failure = { kind: "hang", title: "hang" } as const;
   const saved = { spec: ADD, base: ADD, failure, runCount: 1, path: "hang.txt" };
   const pool = inProcessPool(() => HANGING);
-  const { replays } = await fuzz(options, pool, NEVER_ABORTED, {}, [saved]);
+  const { replays, gaps } = await fuzz(options, pool, NEVER_ABORTED, {}, [saved]);
   expect(replays).toMatchObject([{ clocks: [], isComplete: false }]);
+  expect(gaps).toMatchObject([{ name: "replays", text: "1 saved finding" }]);
+});
+
+test("the fuzzer's status names each stage once", async () => {
+  const options = parseFuzzArgs("-w g-counter --seed 1".split(" "))!;
+  const lines: string[] = [];
+  const pool = inProcessPool(() => INFLATED);
+  const onStatus = (line: string): void => void lines.push(line);
+  const { conclusion } = await fuzz(options, pool, NEVER_ABORTED, { onStatus });
+  expect(lines.at(-1)).toMatch(/^Shrinking run \d+ \([\w ]+\): \d+ operations? left /u);
+  expect(conclusion?.shrunk?.summary).toStartWith("shrunk from ");
+});
+
+test("a run that shrinking did not make smaller is not called shrunk", async () => {
+  const args = "-w g-counter --node-count 1 --rate 0 --time-limit 1 --seed 1";
+  expect(await shrinkInProcess(args, INFLATED)).toMatchObject({
+    summary: "0 operations on 1 node",
+  });
 });
 
 test.each([
