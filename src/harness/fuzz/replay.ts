@@ -133,16 +133,14 @@ export async function replayFinding(
   if (finding === undefined) return { ...judgement, saved, conclusion: undefined };
   const { trial, failure, spec } = finding;
   // A run with a random load is too long to list step by step.
-  const { title, paragraphs } =
-    spec.rate === 0
-      ? await explainTrial(trial, failure, pool, signal)
-      : { title: failure.title, paragraphs: [toSentence(failure.text, spec.nodes)] };
+  const explained = spec.rate === 0 ? await explainTrial(trial, failure, pool, signal) : undefined;
   const conclusion = {
     ...withoutShrinking(finding),
+    trial: explained?.shown.run ?? trial,
     saved,
     isExpected: isExpected(failure, saved.failure),
-    title,
-    paragraphs,
+    title: explained?.title ?? failure.title,
+    paragraphs: explained?.paragraphs ?? [toSentence(failure.text, spec.nodes)],
   };
   return { ...judgement, saved, conclusion };
 }

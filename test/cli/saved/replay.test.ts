@@ -33,6 +33,9 @@ test("replays every finding in a directory, and stores and explains those that f
   expect(replays[0].finding.explanation).toContain("n0 sent value 0 to n1");
   expect(replays[0].finding.explanation).toEndWith("records a different failure: old bug.");
 
+  const stored = await Bun.file(join(directory, run.store, "run.json")).text();
+  expect(stored).toContain("n0 sent value 0 to n1");
+
   const fixed = await replay(`${run.store} -- --strategy retry`);
   expect(fixed.exitCode).toBe(0);
   expect(fixed.stdout).toEndWith("Valid: 1 of 1 replay passed.\nEverything looks good!\n");

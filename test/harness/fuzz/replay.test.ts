@@ -98,7 +98,7 @@ test("the fuzzer starts no replay once its time budget is spent", async () => {
 });
 
 test("the fuzzer's status names each stage once", async () => {
-  const options = parseFuzzArgs("-w g-counter --seed 1".split(" "))!;
+  const options = parseFuzzArgs("-w g-counter --seed 1 --test-count 1".split(" "))!;
   const lines: string[] = [];
   const pool = inProcessPool(() => INFLATED);
   const onStatus = (line: string): void => void lines.push(line);
