@@ -11,7 +11,7 @@ import { openPool } from "../harness/pool/pool.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
-import { findingToJson } from "./fuzz/finding.ts";
+import { findingToJson, trialToStore } from "./fuzz/finding.ts";
 import { describeTrial, fuzzExitCode, printResult, toJson } from "./fuzz/output.ts";
 import { formatOptions } from "./options.ts";
 import { directoryFor, loadFindings, type LoadedFinding } from "./saved/files.ts";
@@ -139,7 +139,7 @@ function keep(
     ...reproductionOf(conclusion, space.base),
     foundWith: describeTest(test),
   };
-  return keepFinding(finding, conclusion.trial, {
+  return keepFinding(finding, trialToStore(conclusion), {
     test: test.spec,
     store: output.store,
     directory: savesFindings ? directoryFor(test.spec) : undefined,

@@ -7,6 +7,7 @@ import { type ReplayConclusion } from "../../harness/fuzz/replay.ts";
 import { reproducesOriginal } from "../../harness/fuzz/reproduce.ts";
 import { type SearchSpace } from "../../harness/fuzz/space.ts";
 import { formatList, toSentence } from "../../harness/history/text.ts";
+import { type Trial } from "../../harness/pool/pool.ts";
 import { REPLAY_TEXTS } from "../../harness/shrink/shrink.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
@@ -30,6 +31,15 @@ export function printFinding(
   if (path !== undefined) out.print(`Report: ${join(path, "report.html")}`);
 }
 
+const SLOW_TITLE = "slow convergence";
+
+/** The run to store. Its report gets the same title as the headline. */
+export function trialToStore({ finding, trial }: Conclusion): Trial {
+  const { explanation } = trial.run;
+  if (explanation === undefined || finding.status !== "slow") return trial;
+  return { ...trial, run: { ...trial.run, explanation: { ...explanation, title: SLOW_TITLE } } };
+}
+
 function isReplay(conclusion: Conclusion): conclusion is ReplayConclusion {
   return "saved" in conclusion;
 }
@@ -44,7 +54,7 @@ function headline(conclusion: Conclusion): string {
   const { status, failure, runNumber } = finding;
   const run = isReplay(conclusion) ? `run ${runNumber} of the replay` : `run ${runNumber}`;
   const details = shrunk === undefined ? run : `${run}, ${shrunk.summary}`;
-  if (status === "slow") return `Unknown: slow convergence (${details})`;
+  if (status === "slow") return `Unknown: ${SLOW_TITLE} (${details})`;
   const verdict = failure.kind === "crash" ? "Failed" : "Invalid";
   return `${verdict}: ${titleOf(conclusion)} (${details})`;
 }

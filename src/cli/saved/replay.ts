@@ -6,7 +6,7 @@ import { pluralize } from "../../harness/history/text.ts";
 import { openPool } from "../../harness/pool/pool.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
-import { findingToJson, printFinding } from "../fuzz/finding.ts";
+import { findingToJson, printFinding, trialToStore } from "../fuzz/finding.ts";
 import { UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
 import { CLOSING_LINES } from "../run/maelstrom-output.ts";
@@ -109,7 +109,7 @@ function report(out: Stream, replay: Replay, saved: LoadedFinding, command: Test
     }
     return { ...result, runPath: undefined, json: { ...replayToJson(replay), finding: null } };
   }
-  const kept = keepFinding(saved, conclusion.trial, {
+  const kept = keepFinding(saved, trialToStore(conclusion), {
     test: command.spec,
     store,
     directory: undefined,
