@@ -1,6 +1,7 @@
 /** Draws the message arrows of a space-time diagram, and finds the arrow under the pointer. */
 
 import { itemAt } from "../run/arrays.ts";
+import { truncate } from "../run/format.ts";
 import { formatLabel } from "../run/labels.ts";
 import { type Message } from "../run/messages.ts";
 import { addCross, type Pen, type Scene } from "./space-time.ts";
@@ -134,15 +135,17 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.textAlign = "center";
   pen.textBaseline = "alphabetic";
   pen.fillStyle = colours.text;
-  const marginPx = arrows.length <= MAX_SPARSE_ARROWS ? -36 : 14;
+  const isSparse = arrows.length <= MAX_SPARSE_ARROWS;
+  const marginPx = isSparse ? -36 : 14;
   const placed: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x1, y1, x2, y2 } of arrows) {
     const dx = x2 - x1;
     const dy = y2 - y1;
     const x = x1 + dx * 0.42;
     const y = y1 + dy * 0.42;
-    const label = formatLabel(message);
     const length = Math.hypot(dx, dy);
+    const label = pickLabel(message, length - marginPx, isSparse);
+    if (label === undefined) continue;
     const width = label.length * CHARACTER_WIDTH_PX;
     const isFree = placed.every((other) => {
       const offsetX = other.x - x;
@@ -151,9 +154,7 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
       const across = Math.abs(offsetX * dy - offsetY * dx) / length;
       return along > (width + other.width) / 2 || across > LABEL_HEIGHT_PX;
     });
-    // The names of errors are long, and matter too much to leave out.
-    const fits = length >= width + marginPx || message.type === "error";
-    if (!isFree || !fits) continue;
+    if (!isFree) continue;
     placed.push({ x, y, width });
     pen.save();
     pen.translate(x, y);
@@ -162,6 +163,15 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
     pen.fillText(label, 0, -3);
     pen.restore();
   }
+}
+
+/** Returns a label that fits. In a sparse diagram, that may be just the message's type. */
+function pickLabel(message: Message, maxWidthPx: number, isSparse: boolean): string | undefined {
+  const label = formatLabel(message);
+  // The names of errors are long, and matter too much to leave out.
+  if (message.type === "error") return label;
+  const candidates = isSparse ? [label, truncate(message.type)] : [label];
+  return candidates.find(({ length }) => length * CHARACTER_WIDTH_PX <= maxWidthPx);
 }
 
 /** The pointer counts as being on an arrow within this distance. */
