@@ -103,7 +103,8 @@ function explain(conclusion: Conclusion, { space }: Context): readonly string[] 
 
 function describeFailure(conclusion: Conclusion): readonly string[] {
   if (isReplay(conclusion)) {
-    const { paragraphs, isExpected, saved } = conclusion;
+    const { finding, isExpected, saved } = conclusion;
+    const paragraphs = explainStartup(finding) ?? conclusion.paragraphs;
     if (isExpected) return paragraphs;
     return [...paragraphs, `The file records a different failure: ${saved.failure.title}.`];
   }

@@ -132,8 +132,9 @@ export async function replayFinding(
   const { finding } = judgement;
   if (finding === undefined) return { ...judgement, saved, conclusion: undefined };
   const { trial, failure, spec } = finding;
-  // A run with a random load is too long to list step by step.
-  const explained = spec.rate === 0 ? await explainTrial(trial, failure, pool, signal) : undefined;
+  // A run with a random load is too long to list, and one that failed to start took no step.
+  const hasTimeline = spec.rate === 0 && finding.startup === undefined;
+  const explained = hasTimeline ? await explainTrial(trial, failure, pool, signal) : undefined;
   const conclusion = {
     ...withoutShrinking(finding),
     trial: explained?.shown.run ?? trial,

@@ -30,3 +30,14 @@ test("a node that cannot start is reported without a search or a timeline", asyn
   expect(finding).toMatchObject({ status: "confirmed", "operation-count": 0 });
   expect(text).toContain("No attempt to start the nodes succeeded");
 });
+
+test("--skip-startup-failures also passes over a saved finding that fails during start-up", async () => {
+  const line = "-w echo --node-count 1 --real-time --test-count 1";
+  await fuzz(line, "--command", "exit 7");
+  const replayed = await fuzz(line, "--command", "exit 7");
+  expect(replayed.text).toContain("of the replay");
+  expect(replayed.text).toContain("No attempt to start the nodes succeeded");
+  const skipped = await fuzz(line, "--command", "exit 7", "--skip-startup-failures");
+  expect(skipped.text).not.toContain("of the replay");
+  expect(skipped.fuzz["run-count"]).toBe(1);
+});
