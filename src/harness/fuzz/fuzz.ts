@@ -96,7 +96,6 @@ async function replayAll(
   for (const finding of saved) {
     observer.onStatus?.(`Replaying ${finding.path}`);
     const replay = await replayFinding(finding, pool, budget.aborted ? budget : signal, options);
-    if (options.skipsStartupFailures === true && replay.finding?.startup !== undefined) continue;
     replays.push(replay);
     observer.onReplay?.(replay);
     if (isRegression(replay)) break;

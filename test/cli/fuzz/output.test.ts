@@ -31,13 +31,10 @@ test("a node that cannot start is reported without a search or a timeline", asyn
   expect(text).toContain("No attempt to start the nodes succeeded");
 });
 
-test("--skip-startup-failures also passes over a saved finding that fails during start-up", async () => {
-  const line = "-w echo --node-count 1 --real-time --test-count 1";
-  await fuzz(line, "--command", "exit 7");
-  const replayed = await fuzz(line, "--command", "exit 7");
-  expect(replayed.text).toContain("of the replay");
-  expect(replayed.text).toContain("No attempt to start the nodes succeeded");
-  const skipped = await fuzz(line, "--command", "exit 7", "--skip-startup-failures");
-  expect(skipped.text).not.toContain("of the replay");
-  expect(skipped.fuzz["run-count"]).toBe(1);
+test("the replay of a failure during start-up lists no operations", async () => {
+  const line = "-w echo --node-count 1 --nemesis pause --real-time --test-count 1";
+  const { finding } = await fuzz(line, "--command", "exit 7");
+  const text = Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).stdout.toString();
+  expect(text).toContain("No attempt to start the nodes succeeded");
+  expect(text).not.toContain("Please echo");
 });
