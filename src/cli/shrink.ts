@@ -63,9 +63,9 @@ const HELP = `usage: eddy shrink [options] [DIR]
 
 Reduces a failed eddy test run to a minimal run that fails in the same way, with
 as few operations, faults and nodes as possible. DIR defaults to the latest run.
-Prints the steps of the minimal run and the messages that those steps caused, and
-saves it in eddy-regressions/ for eddy test --replay. Ctrl+C stops the search and
-reports the smallest failing run found so far.
+Prints the steps of the minimal run and the messages that those steps caused,
+and saves it in eddy-regressions/ for eddy test --replay. Ctrl+C stops the
+search and reports the smallest failing run found so far.
 
 ${formatOptions(OPTIONS, 20)}
 
