@@ -15,7 +15,7 @@ import { makeJournal } from "../../harness/store/journal.ts";
 import { toRunRecord } from "../../harness/verdict/run-record.ts";
 import { toFragment, type PlayCommand } from "./arguments.ts";
 import { type Builder } from "./builder.ts";
-import { PlayedNode } from "./run-node.ts";
+import { runNode } from "./run-node.ts";
 import { type JobRequest, type Send } from "./server.ts";
 
 const PROGRESS_INTERVAL_MS = 100;
@@ -36,7 +36,6 @@ const MAX_FAILED_RUNS = 24;
 export class Jobs {
   readonly #play: PlayCommand;
   readonly #builder: Builder;
-  readonly #node = new PlayedNode();
   /**
    * Recent failed runs by URL fragment, oldest first. Several are kept, because any of them may
    * still be open in a tab, where the user can ask to shrink it.
@@ -70,7 +69,7 @@ export class Jobs {
       await this.#builder.finished();
       const spec = this.#shrunkTests.get(fragment) ?? this.#play.specFor(fragment);
       progress.isBuilding = false;
-      const trial = await this.#node.run(spec, clock, signal, {
+      const trial = await runNode(spec, clock, signal, {
         observer: combineObservers(journal, progress),
         onRealTimeStart(fallback) {
           if (fallback !== undefined) lines.addUpdate({ fallback });

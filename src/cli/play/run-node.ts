@@ -19,30 +19,28 @@ export interface RunListener {
  */
 const COSTLY_FALLBACK_MS = 8000;
 
-export class PlayedNode {
-  /** Runs the test. If `signal` aborts, waits for the nodes to stop and resolves with undefined. */
-  async run(
-    spec: RunSpec,
-    clock: ClockKind,
-    signal: AbortSignal,
-    { observer, onRealTimeStart }: RunListener,
-  ): Promise<Trial | undefined> {
-    const startMs = performance.now();
-    let fallback: Fallback | undefined;
-    // Every run gets a new pool, because a worker loads the node's source only once and would miss
-    // the user's later edits.
-    await using pool = await openPool(spec, {
-      isRealTime: clock === "real",
-      jobs: 1,
-      limits: JOURNAL_LIMITS,
-      onFallback: (text) => {
-        const isCostly = performance.now() - startMs >= COSTLY_FALLBACK_MS;
-        fallback = { text, isCostly };
-      },
-    });
-    const onStart = (chosen: ClockKind): void => {
-      if (chosen === "real") onRealTimeStart(fallback);
-    };
-    return await pool.run(spec, signal, { observer, onStart });
-  }
+/** Runs the test. If `signal` aborts, waits for the nodes to stop and resolves with undefined. */
+export async function runNode(
+  spec: RunSpec,
+  clock: ClockKind,
+  signal: AbortSignal,
+  { observer, onRealTimeStart }: RunListener,
+): Promise<Trial | undefined> {
+  const startMs = performance.now();
+  let fallback: Fallback | undefined;
+  // Every run gets a new pool, because a worker loads the node's source only once and would miss
+  // the user's later edits.
+  await using pool = await openPool(spec, {
+    isRealTime: clock === "real",
+    jobs: 1,
+    limits: JOURNAL_LIMITS,
+    onFallback: (text) => {
+      const isCostly = performance.now() - startMs >= COSTLY_FALLBACK_MS;
+      fallback = { text, isCostly };
+    },
+  });
+  const onStart = (chosen: ClockKind): void => {
+    if (chosen === "real") onRealTimeStart(fallback);
+  };
+  return await pool.run(spec, signal, { observer, onStart });
 }
