@@ -69,6 +69,8 @@ export interface OwnRun extends RunView {
   readonly details: RunDetails;
   /** Remarks that help to interpret the verdict. */
   readonly notes: readonly string[];
+  /** The experiment that ran, if this run is a recheck that overruled the requested one. */
+  readonly recheck?: Experiment;
 }
 
 /** A run of either the built-in node or the user's node. */

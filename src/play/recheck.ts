@@ -2,12 +2,15 @@
  * When the playground tests a user's node, the run is short and has few operations, so the verdict
  * can mislead. This file recognises a doubtful verdict, and describes a second run that confirms or
  * corrects that verdict.
+ *
+ * The fuzzer's `confirm` answers a different question: whether a failure recurs. It does not examine
+ * a run that passed or whose requests were merely rejected, and it returns no corrected run to show.
  */
 
 import { FULL_RECOVERY_SECONDS } from "../harness/shrink/search.ts";
 import { getWorkload } from "../harness/workloads/index.ts";
 import { type RunView } from "../view/run/run.ts";
-import { type Experiment } from "./experiment.ts";
+import { MAX_TIME_LIMIT_SECONDS, type Experiment } from "./experiment.ts";
 import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";
 import { type OwnNode, type OwnRun } from "./own-node.ts";
 
@@ -51,9 +54,18 @@ export function chooseRecheck(
     return isNeverQuiet(run, experiment) ? withOtherLatency(experiment, run) : undefined;
   }
   // The run did not pass. Its requests may have failed because no leader had been elected yet.
-  const mayLackLeader =
-    getWorkload(own.workload).mayElectLeader && experiment.steps.every(isRequestStep);
+  const mayLackLeader = getWorkload(own.workload).mayElectLeader && needsWarmUp(experiment);
   return mayLackLeader ? afterWarmUp(experiment) : undefined;
+}
+
+/**
+ * True if the run has only early requests, and can be made longer. An edit to a run that has had
+ * its warm-up therefore never delays the steps again.
+ */
+function needsWarmUp({ steps, timeLimitSeconds }: Experiment): boolean {
+  if (steps.length === 0 || timeLimitSeconds + WARM_UP_SECONDS > MAX_TIME_LIMIT_SECONDS)
+    return false;
+  return steps.every((step) => isRequestStep(step) && step.atMs < WARM_UP_SECONDS * 1000);
 }
 
 /**

@@ -58,7 +58,8 @@ export async function runWithRechecks(
   for (let recheck = firstRecheck; recheck !== undefined;) {
     const second = await run(recheck.experiment, recheck.progress);
     if (recheck.overrules(second)) {
-      return { ...(recheck.amend?.(second) ?? second), notes: [recheck.note] };
+      const shown = recheck.amend?.(second) ?? second;
+      return { ...shown, notes: [recheck.note], recheck: recheck.experiment };
     }
     recheck = recheck.next?.(second);
   }

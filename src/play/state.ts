@@ -21,6 +21,12 @@ export interface AppState extends Environment {
   readonly isAwaitingGuess: boolean;
   /** The experiment to show. Replacing the request cancels the current run and starts a new one. */
   readonly request: Request;
+  /**
+   * The experiment that the settings show and that edits apply to. It differs from the requested
+   * one while a recheck is on screen. Saving the node repeats the request, because the new code may
+   * need no recheck.
+   */
+  readonly experiment: Experiment;
   readonly result: Result;
   readonly clock: Clock;
   /** The outcome of the last run that ended. */
@@ -128,6 +134,7 @@ export function openLink({ own, prefersReducedMotion }: Environment, fragment: s
     visit: { lesson },
     isAwaitingGuess: isOriginalLesson && atMs === undefined,
     request: { experiment, autoplay: atMs === undefined },
+    experiment,
     result: { phase: "running" },
     clock: { kind: own?.clock ?? "virtual" },
     outcome: "stopped",
@@ -161,7 +168,7 @@ export function reveal(state: AppState): AppState {
  * time at which the edit takes effect, and the playback position moves to that time.
  */
 export function edit(state: AppState, experiment: Experiment, editedAtMs?: number): AppState {
-  if (isSame(experiment, state.request.experiment)) return state;
+  if (isSame(experiment, state.experiment)) return state;
   return switchTo(pushUndo(state), { experiment }, editedAtMs);
 }
 
@@ -214,7 +221,15 @@ export function finishRun(state: AppState, runs: readonly ShownRun[]): AppState 
   const outcome = classifyOutcome(runs[0]);
   const heading = describeChange(state, outcome) ?? state.request.heading;
   const hasOutcomeChanged = outcome !== state.outcome;
-  return { ...state, outcome, result: { phase: "done", heading, runs, hasOutcomeChanged } };
+  // A recheck runs one contender, so the request supplies the strategy that it is compared with.
+  const experiment = { ...state.request.experiment, ...runs[0]?.recheck };
+  const result = { phase: "done", heading, runs, hasOutcomeChanged } as const;
+  return {
+    ...state,
+    experiment: isSame(experiment, state.experiment) ? state.experiment : experiment,
+    outcome,
+    result,
+  };
 }
 
 export function failRun(state: AppState, reason: string): AppState {
@@ -231,8 +246,8 @@ export function currentFragment({ request, visit, positionMs }: AppState): strin
   return formatPageFragment(request.experiment, { lesson: visit.lesson, atMs: positionMs });
 }
 
-export function currentExperiment({ request }: AppState): Experiment {
-  return request.experiment;
+export function currentExperiment({ experiment }: AppState): Experiment {
+  return experiment;
 }
 
 /**
@@ -299,7 +314,10 @@ function switchTo(state: AppState, target: Snapshot, editedAtMs?: number): AppSt
   const isAutoplayPending = request.autoplay && result.phase !== "done";
   return {
     ...start(state, { ...target, autoplay: replays || isAutoplayPending }),
-    positionMs: editedAtMs ?? (replays ? leadInMs(target.experiment) : state.positionMs),
+    experiment: target.experiment,
+    positionMs:
+      editedAtMs ??
+      (replays ? leadInMs(target.runs?.[0]?.recheck ?? target.experiment) : state.positionMs),
   };
 }
 

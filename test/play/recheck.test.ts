@@ -9,7 +9,9 @@ import { type Experiment } from "../../src/play/experiment.ts";
 import { DEFAULT_OWN_EXPERIMENT, type OwnNode, type OwnRun } from "../../src/play/own-node.ts";
 import { type ClockKind } from "../../src/harness/spec.ts";
 import { play } from "../../src/play/run-experiment.ts";
+import { chooseRecheck } from "../../src/play/recheck.ts";
 import { runWithRechecks } from "../../src/play/run-own-node.ts";
+import { type RunView } from "../../src/view/run/run.ts";
 
 const OWN_NODE: OwnNode = {
   name: "node.py",
@@ -25,6 +27,12 @@ const STORM: Experiment = {
   strategy: "storm",
   steps: [{ atMs: 100, action: "broadcast", value: 7, node: "n0" }],
 };
+
+function toOwnRun(view: RunView, clock: ClockKind): OwnRun {
+  const commands = { playCommand: [], testCommand: [] };
+  const details = { fragment: "", clock, failures: [], isShrunk: false, ...commands };
+  return { ...view, details, notes: [] };
+}
 
 /**
  * Returns the validity that the page would show on a machine that takes at least `hopMs` to deliver
@@ -43,9 +51,7 @@ async function shownValidity(
       latencyMs: Math.max(variant.latencyMs, hopMs),
       recoverySeconds: 1,
     };
-    const commands = { playCommand: [], testCommand: [] };
-    const details = { fragment: "", clock, failures: [], isShrunk: false, ...commands };
-    return { ...(await play(slowed)), details, notes: [] };
+    return toOwnRun(await play(slowed), clock);
   };
   return (await runWithRechecks(OWN_NODE, experiment, run)).record.verdict.validity;
 }
@@ -67,4 +73,20 @@ test("in virtual time a suspected storm does not change the verdict, because the
 
 test.each(["flood", "tree"] as const)("a %s node is not mistaken for a storm", async (strategy) => {
   expect(await shownValidity({ ...STORM, strategy }, 0)).toBe("valid");
+});
+
+test("requests are delayed for an election only if all of them are early and the run can be longer", async () => {
+  const view = await play({ ...STORM, strategy: "flood" });
+  const verdict = { ...view.record.verdict, validity: "invalid" as const };
+  const run = toOwnRun({ ...view, record: { ...view.record, verdict } }, "virtual");
+  const delayed = (timesMs: readonly number[], timeLimitSeconds = 11): unknown => {
+    const steps = timesMs.map((atMs) => ({ atMs, action: "ask", node: "n0", body: {} }) as const);
+    const experiment = { ...DEFAULT_OWN_EXPERIMENT, steps, timeLimitSeconds };
+    const recheck = chooseRecheck({ ...OWN_NODE, workload: "lin-kv" }, experiment, run);
+    return recheck?.experiment.steps.map(({ atMs }) => atMs);
+  };
+  expect(delayed([100, 600])).toEqual([10_100, 10_600]);
+  expect(delayed([2000, 10_100])).toBeUndefined();
+  expect(delayed([])).toBeUndefined();
+  expect(delayed([100], 295)).toBeUndefined();
 });

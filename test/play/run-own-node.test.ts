@@ -15,7 +15,7 @@ import {
   type ServerUpdate,
 } from "../../src/play/own-node.ts";
 import { runOwnNode } from "../../src/play/run-own-node.ts";
-import { canShrink, finishRun, openLink } from "../../src/play/state.ts";
+import { canShrink, currentExperiment, finishRun, openLink } from "../../src/play/state.ts";
 import { extendWith } from "../../src/play/steps.ts";
 import { parseFragment } from "../../src/play/url-fragment.ts";
 import { emptyDirectory } from "../support/directory.ts";
@@ -107,11 +107,16 @@ test("reports a message storm even if latency slows the storm down", async () =>
   expect((await run()).record.stopped).toStartWith("Message storm");
 });
 
-test("a lin-kv cluster gets time to elect a leader", async () => {
-  const { run } = await serve("--bin", ELECTING_NODE, "-w", "lin-kv", "--node-count", "1");
-  const { record, notes } = await run();
-  expect(record.verdict.validity).toBe("valid");
-  expect(notes).toEqual([expect.stringContaining("to elect a leader")]);
+test("a lin-kv cluster gets time to elect a leader, and keeps that time after an edit", async () => {
+  const { run, own } = await serve("--bin", ELECTING_NODE, "-w", "lin-kv", "--node-count", "1");
+  const first = await run();
+  expect(first.record.verdict.validity).toBe("valid");
+  expect(first.notes).toEqual([expect.stringContaining("to elect a leader")]);
+  const state = finishRun(openLink({ own, prefersReducedMotion: false }, ""), [first]);
+  const isolate = { atMs: 9000, action: "isolate", nodes: ["n0"] } as const;
+  const edited = extendWith(currentExperiment(state), [isolate], isolate.atMs);
+  expect(edited.steps.map(({ atMs }) => atMs)).toEqual([9000, 10_100, 10_600]);
+  expect((await run(edited)).record.verdict.validity).toBe("valid");
 });
 
 test("explains that a restarted node has no topology, and keeps --build in the `eddy play` command shown to the user", async () => {

@@ -82,6 +82,20 @@ test("an edit keeps the playback position, unless playback had ended", () => {
   expect(withSeed({ ...ended, prefersReducedMotion: true }, 2).positionMs).toBe(700);
 });
 
+test("edits apply to a recheck while it is on screen, but a save repeats the requested run", () => {
+  const recheck = { ...DEFAULT_OWN_EXPERIMENT, recoverySeconds: 10 };
+  const rechecked = runs.map((run) => ({ ...run, recheck }));
+  const state = finishRun(shown(`${OWN_NODE.fragment}&versus=tree`, OWN_NODE), rechecked);
+  expect(withSeed(state, 2).request.experiment).toEqual({ ...recheck, versus: "tree", seed: 2 });
+  expect(currentExperiment(finishRun(undo(withSeed(state, 2)), rechecked))).toEqual(
+    state.experiment,
+  );
+  const saving = save(state);
+  expect(saving.request.experiment.recoverySeconds).toBe(1);
+  expect(currentExperiment(saving).recoverySeconds).toBe(10);
+  expect(currentExperiment(finishRun(saving, runs)).recoverySeconds).toBe(1);
+});
+
 test("an unmodified lesson waits for a guess, then reveals the run without recomputing it", () => {
   const state = shown("lesson=flood");
   expect(state.isAwaitingGuess).toBe(true);

@@ -4,7 +4,7 @@ import { shellQuote } from "../../harness/history/text.ts";
 import { button, copyText, element } from "../../view/page/dom.ts";
 import { toArgs } from "../../harness/args.ts";
 import { splitContenders, toSpec } from "../experiment.ts";
-import { currentExperiment, shownRuns } from "../state.ts";
+import { shownRuns } from "../state.ts";
 import { currentLink } from "./location.ts";
 import { type Store } from "./store.ts";
 
@@ -47,7 +47,7 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
   store.watch(shownRuns, (runs) => {
     if (runs === undefined) return;
     link.textContent = "";
-    const contenders = splitContenders(currentExperiment(store.state));
+    const contenders = splitContenders(store.state.request.experiment);
     const parts = contenders.flatMap((contender, index) => {
       // Only a run of the user's own node has `details`.
       const details = runs[index]?.details;

@@ -93,12 +93,12 @@ export class Stage {
   #render(result: Result): void {
     this.root.dataset["run"] = result.phase;
     if (result.phase !== "done") return;
-    const { request, positionMs, isAwaitingGuess } = this.#store.state;
+    const { request, experiment, positionMs, isAwaitingGuess } = this.#store.state;
     // Only a shrunk run (a failing run reduced to a minimal one) has a `cause`. Such a run has a
     // timeline of its own, so the previous viewer's playback position and zoom do not apply.
     const isShrunk = request.cause !== undefined;
     if (isShrunk) for (const side of this.#sides) side.closeViewer();
-    const contenders = splitContenders(request.experiment);
+    const contenders = splitContenders(experiment);
     const names = contenders.map((contender) => this.#label(contender));
     const viewers = contenders.flatMap((contender, index) => {
       const run = result.runs[index];
@@ -170,8 +170,7 @@ export class Stage {
   }
 
   #addSteps(steps: Scenario, atMs: number): void {
-    const { own, request } = this.#store.state;
-    const { experiment } = request;
+    const { own, experiment } = this.#store.state;
     const edited =
       own === undefined
         ? { ...experiment, steps: withSteps(experiment.steps, steps) }
