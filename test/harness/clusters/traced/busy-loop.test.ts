@@ -1,4 +1,4 @@
-/** The watchdog reports a busy loop only after seconds of CPU time, so this test is slow. */
+/** The watchdog needs seconds of CPU time to report a busy loop, so this test has its own file. */
 
 import { expect, test } from "bun:test";
 import { emptyDirectory } from "../../../support/directory.ts";
