@@ -23,6 +23,8 @@ import { nodeNames } from "../harness/workloads/test-options.ts";
 export interface Experiment extends Settings {
   /** Scripted faults and requests, each at a given time. */
   readonly steps: Scenario;
+  /** The names of the first nodes, if they are not n0, n1, …. The form has no field for them. */
+  readonly names?: readonly string[] | undefined;
 }
 
 /**
@@ -76,6 +78,11 @@ export const DEFAULT_EXPERIMENT: Experiment = {
   nemesisIntervalSeconds: 3,
   steps: [],
 };
+
+/** Lists the nodes. Those that `names` does not cover get the first unused default names. */
+export function nodesOf({ names = [], nodeCount }: Experiment): readonly string[] {
+  return [...new Set([...names, ...nodeNames(nodeCount)])].slice(0, nodeCount);
+}
 
 /** Splits an experiment into one experiment per strategy being compared. */
 export function splitContenders(experiment: Experiment): readonly Experiment[] {
@@ -258,9 +265,9 @@ export function toSpec(contender: Experiment): RunSpec & { readonly node: BuiltI
 /** Returns the fields of a spec that an experiment sets, apart from the node. */
 export function experimentFields(experiment: Experiment): Partial<RunSpec> {
   const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = experiment;
-  const { nodeCount, recoverySeconds, faults, hasDisks, steps } = experiment;
+  const { recoverySeconds, faults, hasDisks, steps } = experiment;
   return {
-    nodes: nodeNames(nodeCount),
+    nodes: nodesOf(experiment),
     topology,
     latencyMs,
     latencyDistribution,
@@ -279,7 +286,14 @@ export function experimentFields(experiment: Experiment): Partial<RunSpec> {
 export function toExperiment(spec: RunSpec): Experiment {
   const { node, nodes, isDurable, scenario } = spec;
   const strategy = node.kind === "built-in" ? node.options : ({ strategy: OWN } as const);
-  return { ...spec, ...strategy, nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
+  return {
+    ...spec,
+    ...strategy,
+    nodeCount: nodes.length,
+    names: nodes,
+    hasDisks: isDurable,
+    steps: scenario,
+  };
 }
 
 /** Returns a display name such as "tree, 500 ms window". */

@@ -98,10 +98,13 @@ export function acceptsValues(own: OwnNode | undefined): boolean {
   return getWorkload(own?.workload ?? "broadcast").adds !== undefined;
 }
 
-/** Returns the workload's initial scenario, with the placeholder LAST replaced by the last node. */
+/** Returns the workload's initial scenario, in which n0 stands for the first node and LAST for the last. */
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
   const { initialScenario = "" } = getWorkload(workload);
-  return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);
+  const text = initialScenario.replaceAll(/\b(?:n0|LAST)\b/gu, (word) =>
+    JSON.stringify(nodes.at(word === "n0" ? 0 : -1)),
+  );
+  return parseScenario(text, nodes);
 }
 
 export interface ShrinkResult {

@@ -10,9 +10,12 @@
 
 import { formatScenario, parseScenario, ScenarioError } from "../harness/run/faults/scenario.ts";
 import { nodeNames } from "../harness/workloads/test-options.ts";
+import { isClient } from "../node/message.ts";
+import { isService } from "../node/services.ts";
 import {
   choice,
   DEFAULT_EXPERIMENT,
+  nodesOf,
   number,
   SETTINGS,
   formatSettings,
@@ -36,6 +39,18 @@ const LESSON = choice(LESSONS.map(({ name }) => name));
  */
 const AT = number(0, 360_000);
 
+/** Accepts the same names as `--nodes`. Each one becomes the name of a log file. */
+const NAMES: Codec<readonly string[]> = {
+  parse(text) {
+    const names = text.split(",");
+    const areValid = names.every(
+      (name) => /^[\w:-][\w.:-]*$/u.test(name) && !isClient(name) && !isService(name),
+    );
+    return areValid && new Set(names).size === names.length ? names : undefined;
+  },
+  expected: "a comma-separated list of distinct node names",
+};
+
 /** Formats the experiment, lesson and playback position as a fragment, without the leading `#`. */
 export function formatPageFragment(experiment: Experiment, { lesson, atMs }: ViewState): string {
   return [
@@ -50,11 +65,12 @@ export function formatPageFragment(experiment: Experiment, { lesson, atMs }: Vie
  * experiments can be compared by comparing their fragments.
  */
 export function formatFragment(experiment: Experiment): string {
-  const { steps } = experiment;
+  const { steps, nodeCount } = experiment;
   const pairs = formatSettings(experiment).map(([{ key }, text]) => [key, text] as const);
-  return [...pairs, ...(steps.length === 0 ? [] : [["steps", formatScenario(steps)] as const])]
-    .map(([key, text]) => `${key}=${encodeValue(text)}`)
-    .join("&");
+  const names = nodesOf(experiment).join();
+  if (names !== nodeNames(nodeCount).join()) pairs.push(["names", names]);
+  if (steps.length > 0) pairs.push(["steps", formatScenario(steps)]);
+  return pairs.map(([key, text]) => `${key}=${encodeValue(text)}`).join("&");
 }
 
 /** Percent-encodes a value. For readability, spaces become `+`, and `,` and `;` are not encoded. */
@@ -97,11 +113,13 @@ export function parseFragment(fragment: string): ParsedFragment {
     const value = take<unknown>(codec.key, codec);
     if (value !== undefined) experiment = { ...experiment, [field]: value };
   }
+  const names = take("names", NAMES);
+  if (names !== undefined) experiment = { ...experiment, names };
   const steps = params.get("steps");
   params.delete("steps");
   try {
     if (steps) {
-      experiment = { ...experiment, steps: parseScenario(steps, nodeNames(experiment.nodeCount)) };
+      experiment = { ...experiment, steps: parseScenario(steps, nodesOf(experiment)) };
     }
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

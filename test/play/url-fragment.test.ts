@@ -171,3 +171,14 @@ describe("the URL fragment", () => {
     });
   });
 });
+
+test("a fragment lists the node names only if they are not the default ones", () => {
+  const experiment = { ...DEFAULT_EXPERIMENT, nodeCount: 2, names: ["a", "b"] };
+  expect(parseFragment(formatFragment(experiment)).experiment).toEqual(experiment);
+  expect(formatFragment({ ...experiment, names: ["n0", "n1"] })).not.toContain("names");
+});
+
+test.each(["", "a,a", "c1", "lin-kv", "a/b", ".."])("rejects the node names %j", (names) => {
+  const { experiment, problems } = parseFragment(`names=${names}`);
+  expect([experiment.names, problems.length]).toEqual([undefined, 1]);
+});

@@ -23,12 +23,7 @@ import {
   type Option,
 } from "../options.ts";
 import { formatCommandLine } from "../self.ts";
-import {
-  buildTestCommand,
-  hasTotalConcurrency,
-  NODE_NAME_OPTIONS,
-  readCommandLine,
-} from "../spec/parse.ts";
+import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../spec/parse.ts";
 import { findWatchTarget, type WatchTarget } from "./watch.ts";
 
 export interface ServerSettings {
@@ -103,9 +98,7 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const ownOptions = [...SERVER_OPTIONS, ...USER_NODE_OPTIONS];
   const line = readCommandLine("play", args, ownOptions);
   if (line === undefined) return undefined;
-  // An experiment has a number of nodes, but no names for them.
-  const values = new Map(line.values);
-  for (const name of NODE_NAME_OPTIONS) values.delete(name);
+  const { values } = line;
   const settings: ServerSettings = {};
   applyOptions(ownOptions, values, settings);
   if (settings.isRealTime && values.has("virtual")) {
@@ -119,7 +112,7 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, goalSpec?.nodes.length ?? Infinity);
   const defaults = experimentFields({ ...DEFAULT_OWN_EXPERIMENT, nodeCount });
   // The challenge still supplies the settings that the page has no controls for, such as the workload.
-  const initial = { ...buildTestCommand({ ...line, values }, defaults).spec, challenge: undefined };
+  const initial = { ...buildTestCommand(line, defaults).spec, challenge: undefined };
   validate(initial);
   // If the user gave neither a rate nor a scenario, the first run gets a few scripted requests.
   const hasCustomLoad = values.has("rate") || values.has("scenario");

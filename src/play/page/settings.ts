@@ -4,10 +4,16 @@
  */
 
 import { parseScenario, ScenarioError } from "../../harness/run/faults/scenario.ts";
-import { nodeNames } from "../../harness/workloads/test-options.ts";
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { parseFragment } from "../url-fragment.ts";
-import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";
+import {
+  nodesOf,
+  OWN,
+  SETTINGS,
+  formatSettings,
+  type Experiment,
+  type Setting,
+} from "../experiment.ts";
 import { edit, currentExperiment } from "../state.ts";
 import { formatLines } from "../steps.ts";
 import { type Store } from "./store.ts";
@@ -45,7 +51,8 @@ export function settingsForm(store: Store): HTMLElement {
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("change", () => {
     if (!root.reportValidity()) return;
-    store.dispatch(edit, { ...readForm(root), steps: currentExperiment(store.state).steps });
+    const { steps, names } = currentExperiment(store.state);
+    store.dispatch(edit, { ...readForm(root), steps, names });
     // Refill the form even if the experiment is unchanged, so that "05", for example, becomes "5".
     fillForm(root, currentExperiment(store.state));
   });
@@ -132,7 +139,7 @@ export function stepsEditor(store: Store): HTMLElement {
 
   function read(): void {
     try {
-      const steps = parseScenario(text.value, nodeNames(currentExperiment(store.state).nodeCount));
+      const steps = parseScenario(text.value, nodesOf(currentExperiment(store.state)));
       showError("");
       change(store, { steps });
     } catch (error) {
