@@ -109,7 +109,7 @@ const THROTTLING_LATENCY_MS = 100;
 const MAX_NEGLIGIBLE_LATENCY_MS = 10;
 
 const STORM_PROGRESS =
-  "The nodes were still sending when the run ended. Checking for a message storm…";
+  "The nodes were still sending near the end of the run. Checking for a message storm…";
 
 /**
  * Checks for a message storm by repeating the run with a different latency. The harness detects a
@@ -125,7 +125,7 @@ function withOtherLatency(experiment: Experiment, first: RunView): Recheck {
     progress: STORM_PROGRESS,
     // If the harness detects a storm, it reports a failure of the kind "crash".
     overrules: ({ details }) => isThrottled && details.failures.includes("crash"),
-    note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has no latency, as in eddy test.`,
+    note: `With ${experiment.latencyMs} ms of latency the nodes were still sending near the end, so this run has no latency, as in eddy test.`,
     next(second) {
       const throttled = isThrottled ? first : second;
       const unthrottled = isThrottled ? second : first;
@@ -148,14 +148,14 @@ function withTimeToReachThreshold(experiment: Experiment): Recheck {
     experiment: { ...experiment, latencyMs: 0, recoverySeconds },
     progress: STORM_PROGRESS,
     overrules: () => true,
-    note: `The nodes never stopped sending, so this run has no latency and ${formatSeconds(recoverySeconds)} of recovery.`,
+    note: `The traffic looked like a message storm, so this run has no latency and ${formatSeconds(recoverySeconds)} of recovery.`,
     amend: withdrawValidVerdict,
   };
 }
 
 const SUSPECTED_STORM =
   "the nodes appear to be in a message storm, but this machine may be too slow to confirm it. " +
-  "Forward a value only the first time you see it, and do not reply to replies.";
+  "Common causes are forwarding a value more than once, and replying to replies.";
 
 /**
  * Changes the verdict of a real-time run from "valid" to "unknown". A storm is already suspected at
@@ -182,9 +182,9 @@ function afterWarmUp(experiment: Experiment): Recheck {
   const timeLimitSeconds = experiment.timeLimitSeconds + WARM_UP_SECONDS;
   return {
     experiment: { ...experiment, steps, timeLimitSeconds },
-    progress: `The requests failed. Retrying after ${WARM_UP_SECONDS} s, in case the nodes need to elect a leader…`,
+    progress: `The run did not pass. Retrying with the requests ${WARM_UP_SECONDS} s later, in case the nodes need to elect a leader…`,
     overrules: ({ record }) => record.verdict.validity === "valid",
-    note: `The requests failed right after startup, so this run first gives the nodes ${WARM_UP_SECONDS} s to elect a leader.`,
+    note: `The first run did not pass, so this one sends the requests ${WARM_UP_SECONDS} s later, in case the nodes need to elect a leader.`,
   };
 }
 
@@ -198,7 +198,7 @@ const WINDOW_COUNT = 8;
 const MIN_GROWTH_MESSAGES = 50;
 
 /**
- * True if the nodes kept sending to each other until the end of the run. Only half of the windows
+ * True if the nodes kept sending to each other near the end of the run. Only half of the windows
  * need to contain a message, because a busy machine can leave gaps.
  */
 function isNeverQuiet(run: RunView, experiment: Experiment): boolean {

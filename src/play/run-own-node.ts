@@ -100,8 +100,8 @@ function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | unde
     .map(([node]) => node);
   if (silent.length === 0) return undefined;
   return (
-    `${formatList(silent)} forwarded nothing after being restarted. A restarted node receives init but no ` +
-    "topology, so it must save its neighbours to disk, or derive them from the node_ids in init."
+    `${formatList(silent)} sent no request to another node after being restarted. A restarted node receives init but no ` +
+    "topology. If yours needs its neighbours, save them to disk, or derive them from the node_ids in init."
   );
 }
 

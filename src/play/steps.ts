@@ -4,6 +4,8 @@
  */
 
 import { formatStep, type Scenario, type ScenarioAction } from "../harness/run/faults/scenario.ts";
+import { isClient } from "../node/message.ts";
+import { formatLabel } from "../view/run/labels.ts";
 import { type Message } from "../view/run/messages.ts";
 import { type Point } from "../view/page/map-layout.ts";
 import { type RunView } from "../view/run/run.ts";
@@ -97,11 +99,15 @@ export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 export function describeReply({ messages }: RunView, { atMs, node, body }: AskStep): string {
   // Message times are rounded and then shifted to match the history, so the request's send time can
   // be slightly earlier than `atMs`. Allow a difference of up to 1 ms.
-  const sent = messages.find(({ dest, type, sendMs }) => {
-    return dest === node && type === body["type"] && sendMs >= atMs - 1;
+  const sent = messages.find(({ src, dest, type, sendMs }) => {
+    return isClient(src) && dest === node && type === body["type"] && sendMs >= atMs - 1;
   });
-  const reply = messages.find(({ request }) => request === sent?.index);
-  return reply === undefined ? `${node} did not reply.` : `${node} replied ${reply.body}`;
+  if (sent === undefined) return `The run has no record of the request to ${node}.`;
+  const reply = messages.find(({ request }) => request === sent.index);
+  if (reply === undefined) return `${node} did not reply.`;
+  if (reply.body === undefined) return `${node} replied ${formatLabel(reply)}.`;
+  const errorName = reply.type === "error" ? ` (${formatLabel(reply)})` : "";
+  return `${node} replied ${reply.body}${errorName}`;
 }
 
 export function isRequestStep({ action }: ScenarioAction): boolean {

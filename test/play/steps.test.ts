@@ -5,6 +5,7 @@ import { DEFAULT_EXPERIMENT } from "../../src/play/experiment.ts";
 import {
   availableActions,
   partitionByLine,
+  describeReply,
   dropSteps,
   hasNetworkFaultAt,
   formatLines,
@@ -128,4 +129,21 @@ test("adding a step after the time limit extends the limit, but ends active faul
   expect(formatLines(extended.steps.slice(steps.length))).toBe(
     '1s heal\n1s resume n2\n1s restart n1\n2s ask n2 {"type":"read"}',
   );
+});
+
+describe("the reply to a request", () => {
+  const ask = { atMs: 150, action: "ask", node: "n1", body: { type: "nonsense" } } as const;
+  const experiment = { ...DEFAULT_OWN_EXPERIMENT, strategy: "flood" } as const;
+
+  test("names the code of an error, as the diagram does", async () => {
+    const run = await play({ ...experiment, steps: [ask] });
+    expect(describeReply(run, ask)).toMatch(/^n1 replied \{.*\} \(not-supported\)$/u);
+  });
+
+  test("is not confused with another node's message of the same type", async () => {
+    const steps = parseScenario("200ms broadcast 7 at n0", nodeNames(3));
+    const run = await play({ ...experiment, steps });
+    const type = run.messages.find(({ src, dest }) => src === "n0" && dest === "n1")?.type ?? "";
+    expect(describeReply(run, { ...ask, body: { type } })).toContain("no record of the request");
+  });
 });

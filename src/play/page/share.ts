@@ -9,8 +9,8 @@ import { currentLink } from "./location.ts";
 import { type Store } from "./store.ts";
 
 const VIRTUAL_RUN_NOTE =
-  "eddy test --virtual runs the same nodes, network and checker in virtual time, so it finishes within " +
-  "a second. Your steps are passed in --scenario. The run is deterministic: it gives the same verdict " +
+  "eddy test --virtual runs the same nodes, network and checker in virtual time. " +
+  "Your steps are passed in --scenario. The run is deterministic: it gives the same verdict " +
   "as this page, and its journal contains the same messages, byte for byte.";
 
 const OWN_NODE_NOTE =
