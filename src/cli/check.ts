@@ -4,7 +4,7 @@ import { printable } from "../harness/history/text.ts";
 import { describeException } from "../harness/run/logged-exceptions.ts";
 import { CHALLENGES } from "../harness/verdict/challenge.ts";
 import { type AvailabilityGoal } from "../harness/verdict/stats.ts";
-import { WORKLOAD_NAMES, type WorkloadName } from "../harness/workloads/index.ts";
+import { type WorkloadName } from "../harness/workloads/index.ts";
 import { BrokenInput, checkFile, type CheckedFile } from "../harness/store/check.ts";
 import { formatResults } from "../harness/store/results.ts";
 import { type ProgressCallback } from "../harness/store/text-file.ts";
@@ -14,6 +14,7 @@ import { ExitCode, exitCodeFor } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
 import { canRedraw, stderr, stdout, redraw, printOut, type Stream } from "./terminal.ts";
 import { AVAILABILITY_HELP, availability, consistencyModels } from "./spec/options.ts";
+import { workloadNameOrFile } from "./spec/workload.ts";
 import { NODE_EXITED, formatSummary, wrap } from "./text.ts";
 import { integer, oneOf, UsageError } from "./option-values.ts";
 
@@ -31,10 +32,10 @@ const set = fieldSetter<CheckSettings>();
 
 const OPTIONS: readonly Option<CheckSettings>[] = [
   defineOption(
-    "-w, --workload NAME",
+    "-w, --workload NAME|FILE",
     "the workload to check against (default: inferred from the operations in the history and " +
-      "from the name of the run's parent directory)",
-    set("workload", oneOf(WORKLOAD_NAMES)),
+      "from the name of the run's parent directory). Your own workload always needs its file",
+    set("workload", workloadNameOrFile),
   ),
   defineOption(
     "--consistency-models LIST",

@@ -1,5 +1,6 @@
 /** Plumbing shared by all commands: option parsing, `--help` and error reporting. */
 
+import { WorkloadError } from "../harness/custom/user-code.ts";
 import { describeFailure } from "../harness/errors.ts";
 import { SpecError } from "../harness/spec.ts";
 import { ExitCode } from "./exit.ts";
@@ -41,7 +42,7 @@ export function reportFailure(command: CommandName, error: unknown): number {
   const text = `eddy ${command}: ${describeFailure(error)}`;
   if (text !== lastMessage) printErr(text);
   lastMessage = text;
-  return ExitCode.failed;
+  return error instanceof WorkloadError ? ExitCode.usage : ExitCode.failed;
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { WorkloadError } from "../harness/custom/user-code.ts";
 import { fuzz, type FuzzObserver, type FuzzResult } from "../harness/fuzz/fuzz.ts";
 import { reproductionOf } from "../harness/fuzz/reproduce.ts";
 import { openPool } from "../harness/pool/pool.ts";
@@ -88,7 +89,7 @@ export const fuzzCommand: Command = async (args) => {
 function loadSaved({ test, savesFindings }: FuzzCommand): readonly LoadedFinding[] {
   const directory = directoryFor(test.spec);
   if (!savesFindings || !existsSync(directory)) return [];
-  return loadFindings(directory, test.spec).filter((finding) => {
+  return loadFindings(directory, test.spec, true).filter((finding) => {
     const name = excludingOption(finding, test);
     if (name !== undefined) note(`Skipped ${finding.path}: it does not match --${name}`);
     return name === undefined;
@@ -120,6 +121,8 @@ async function search(
     },
     onStatus: redraw,
     onShrinkError(error) {
+      // A workload with a mistake in it may have misjudged the node, so drop the finding.
+      if (error instanceof WorkloadError) throw error;
       redraw("");
       reportFailure("fuzz", error);
     },

@@ -8,6 +8,7 @@ import { getErrorMessage } from "../node/errors.ts";
 import { checkFile } from "../harness/store/check.ts";
 import { writeHistory } from "../harness/store/run-writer.ts";
 import { findFile, readUtf8, replaceText } from "../harness/store/text-file.ts";
+import { type WorkloadName } from "../harness/workloads/index.ts";
 import {
   truncateJournal,
   countSendAndRecvEvents,
@@ -21,11 +22,13 @@ import { messagesSvg } from "../view/pictures/messages.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { ExitCode } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
+import { WORKLOAD_FILE_HELP, workloadNameOrFile } from "./spec/workload.ts";
 import { printErr, openInBrowser, printOut } from "./terminal.ts";
 import { number, asUsageError, anyString, UsageError, type Parser } from "./option-values.ts";
 import { findValue } from "../view/run/carried-values.ts";
 
 interface ReportSettings {
+  workload?: WorkloadName;
   output?: string;
   opensBrowser?: boolean;
   isSvg?: boolean;
@@ -46,6 +49,7 @@ const REPORT_OPTIONS: readonly Option<ReportSettings>[] = [
     set("output", anyString),
   ),
   defineOption("--open", "open the report in the browser", set("opensBrowser", enable)),
+  defineOption("-w, --workload FILE", WORKLOAD_FILE_HELP, set("workload", workloadNameOrFile)),
 ];
 
 /**
@@ -127,8 +131,8 @@ async function report(settings: ReportSettings, positionals: readonly string[]):
     throw new UsageError("expected one run directory");
   }
   rejectConflicts(settings);
-  const { output, opensBrowser, isSvg, isHistory } = settings;
-  const check = await checkFile(directory);
+  const { output, opensBrowser, isSvg, isHistory, workload } = settings;
+  const check = await checkFile(directory, workload && { workload });
   const runDir = dirname(check.path);
   if (isHistory) {
     const path = output ?? join(runDir, "history-full.edn");

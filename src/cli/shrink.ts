@@ -34,9 +34,11 @@ import { parseTestArgs } from "./spec/parse.ts";
 import { HISTORY_HELP, NO_SAVE_HELP } from "./spec/options.ts";
 import { formatTestCommand } from "./spec/repeat.ts";
 import { DEFAULT_STORE, type StoreOptions } from "./spec/settings.ts";
+import { WORKLOAD_FILE_HELP, workloadNameOrFile, workloadPath } from "./spec/workload.ts";
 import { wrap } from "./text.ts";
 
 interface ShrinkSettings {
+  workloadFile?: string;
   seconds?: number;
   isRealTime?: boolean;
   savesFinding?: boolean;
@@ -51,6 +53,7 @@ const OPTIONS: readonly Option<ShrinkSettings>[] = [
     "time budget for the search",
     set("seconds", number(1, Infinity, "seconds")),
   ),
+  defineOption("-w, --workload FILE", WORKLOAD_FILE_HELP, set("workloadFile", workloadPath)),
   defineOption("--real-time", "do not use virtual time", set("isRealTime", enable)),
   defineOption("--no-save", NO_SAVE_HELP, set("savesFinding", disable)),
   defineOption("--history FORMAT", HISTORY_HELP, {
@@ -90,7 +93,9 @@ async function shrinkStoredRun(
   }
   reraiseSigintOnExit();
   const originalCwd = process.cwd();
-  const check = await checkFile(directory);
+  const { workloadFile } = settings;
+  const workload = workloadFile ? { workload: workloadNameOrFile("workload", workloadFile) } : {};
+  const check = await checkFile(directory, workload);
   const { test } = check.run;
   if (test === undefined) {
     throw new UsageError(
@@ -106,11 +111,12 @@ async function shrinkStoredRun(
   if (!existsSync(test.folder)) {
     throw new UsageError(`the test's working directory, ${test.folder}, no longer exists`);
   }
+  const file = workloadFile && (test.folder === originalCwd ? workloadFile : resolve(workloadFile));
   // Change to the test's working directory, because the test's arguments can hold relative paths.
   process.chdir(test.folder);
   const signal = abortOnSignal();
   // Skip the first recorded argument, which is the subcommand, "test".
-  const command = parseTestArgs(test.args.slice(1));
+  const command = parseTestArgs(test.args.slice(1), file);
   if (command === undefined) throw new Error("Unexpected --help in a recorded command line");
   const { spec, output } = command;
   const result = await search({ spec, history: check.history, failures }, settings, signal);
@@ -189,6 +195,8 @@ function printFollowUps({ trial, needsRealTime }: Shrunk, kept: Kept, originalCw
     printOut(`Report:    ${show(join(runPath, "report.html"))}`);
     printOut(`Diagram:   ${show(join(runPath, "messages.svg"))}`);
   }
+  // The playground does not accept a workload file.
+  if (spec.workloadFile !== undefined) return;
   const playArgs =
     spec.node.kind === "built-in" ? playLinkArgs(spec) : playArgGroups(spec, needsRealTime).flat();
   if (playArgs.length === 0) return;

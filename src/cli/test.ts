@@ -9,7 +9,7 @@ import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { LIBRARY } from "./library.ts";
 import { formatOptions } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
-import { buildTestCommand, readCommandLine } from "./spec/parse.ts";
+import { buildTestCommand, readUserCommandLine } from "./spec/parse.ts";
 import { rejectUnservedWorkload } from "./spec/examples.ts";
 import { COMMON_OPTIONS, REPLAY_OPTION, SECTIONS } from "./spec/options.ts";
 import { runNthTest } from "./run/one-test.ts";
@@ -56,7 +56,7 @@ exit codes: 0 valid, 1 invalid, 2 unknown,
 /** Runs `--test-count` tests in sequence, stopping at the first that does not pass. */
 export const testCommand: Command = async (args) => {
   try {
-    const line = readCommandLine("test", args, [REPLAY_OPTION]);
+    const line = readUserCommandLine("test", args, [REPLAY_OPTION]);
     if (line === undefined) {
       printOut(HELP);
       return ExitCode.valid;

@@ -15,7 +15,8 @@ const FORMATTERS: { readonly [Name in Field]: (value: RunSpec[Name], spec: RunSp
   {
     clock: (clock) => flag("--virtual", clock === "virtual"),
     challenge: valueOf("--challenge"),
-    workload: valueOf("-w"),
+    workload: (name, { workloadFile }) => (workloadFile === undefined ? option("-w", name) : []),
+    workloadFile: valueOf("-w"),
     nodes: (nodes) =>
       nodes.join() === nodeNames(nodes.length).join()
         ? option("--node-count", nodes.length)

@@ -12,6 +12,8 @@ import { completeOptions, DEFAULT_OPTIONS, type TestOptions } from "./workloads/
  */
 export interface RunSpec extends TestOptions {
   readonly node: NodeSpec;
+  /** The file that defines `workload`, unless it is built in. The path may be relative. */
+  readonly workloadFile: string | undefined;
   readonly clock: ClockKind;
   readonly availability: AvailabilityGoal | undefined;
   /** If true, a node must not lose any data when it is killed. */
@@ -57,6 +59,7 @@ export function builtInNode(options: NodeOptions = NODE_DEFAULTS): BuiltInNode {
 export const DEFAULT_SPEC: RunSpec = {
   ...DEFAULT_OPTIONS,
   node: builtInNode(),
+  workloadFile: undefined,
   clock: "real",
   availability: undefined,
   isDurable: false,

@@ -13,7 +13,7 @@ import {
 } from "../options.ts";
 import { type GivenTest } from "../saved/select.ts";
 import { NO_SAVE_HELP } from "../spec/options.ts";
-import { buildTestCommand, hasTotalConcurrency, readCommandLine } from "../spec/parse.ts";
+import { buildTestCommand, hasTotalConcurrency, readUserCommandLine } from "../spec/parse.ts";
 import { type TestCommand } from "../spec/settings.ts";
 
 interface FuzzSettings {
@@ -114,7 +114,7 @@ const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined {
-  const line = readCommandLine("fuzz", args, FUZZ_OPTIONS);
+  const line = readUserCommandLine("fuzz", args, FUZZ_OPTIONS);
   if (line === undefined) return undefined;
   const { values } = line;
   const { spec, output, notes, testCount } = buildTestCommand(line);

@@ -1,7 +1,7 @@
 /** Prints the outcome of a test, for people and for scripts. */
 
 import { join } from "node:path";
-import { toArgs } from "../../harness/args.ts";
+import { option, toArgs } from "../../harness/args.ts";
 import { type RunFacts, type RunResult } from "../../harness/execute.ts";
 import { describeException } from "../../harness/run/logged-exceptions.ts";
 import { describeLog } from "../../harness/clusters/process/failures.ts";
@@ -72,7 +72,8 @@ export function printVerdict({ output, out }: Test, path: string, result: RunRes
   if (failuresIn(result).length === 0) return;
   const { directory } = output.store;
   const storeArgs = directory === DEFAULT_STORE.directory ? [] : [directory];
-  out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
+  const args = ["shrink", ...option("-w", result.spec.workloadFile), ...storeArgs];
+  out.print(`Shrink:  ${formatCommandLine(args)}`);
 }
 
 /**
@@ -118,11 +119,17 @@ export function printFooter(
 /**
  * Suggests `eddy fuzz` after a user's node passes a challenge, since one test can miss rare bugs.
  */
-function suggestFuzzing({ challenge, node, clock }: RunSpec, out: Stream): void {
+function suggestFuzzing(
+  { challenge, workload, workloadFile, node, clock }: RunSpec,
+  out: Stream,
+): void {
   if (challenge === undefined || node.kind === "built-in") return;
   // Leave out the test's other options, because `eddy fuzz` varies only the settings that its
   // command line does not specify.
-  const args = ["fuzz", ...toArgs(completeSpec({ challenge, node, clock }), [])];
+  const args = [
+    "fuzz",
+    ...toArgs(completeSpec({ challenge, workload, workloadFile, node, clock }), []),
+  ];
   out.print(`One run can miss rare bugs. Search for them with: ${formatCommandLine(args)}`);
 }
 

@@ -8,10 +8,17 @@ import { type FaultName } from "../../harness/run/faults/kinds.ts";
 import { type ScenarioAction } from "../../harness/run/faults/scenario.ts";
 import { completeSpec, type RunSpec } from "../../harness/spec.ts";
 import { readText, replaceText } from "../../harness/store/text-file.ts";
-import { asUsageError } from "../option-values.ts";
+import { getErrorMessage } from "../../node/errors.ts";
+import { asUsageError, UsageError } from "../option-values.ts";
 import { storeTrial } from "../run/store.ts";
 import { type StoreOptions } from "../spec/settings.ts";
-import { formatFinding, formatRun, parseFinding, type FindingFile } from "./format.ts";
+import {
+  formatFinding,
+  formatRun,
+  parseFinding,
+  UnloadedWorkload,
+  type FindingFile,
+} from "./format.ts";
 
 const SAVED_DIRECTORY = "eddy-regressions";
 
@@ -69,17 +76,25 @@ export function storeFinding(
 }
 
 /**
- * Reads a file, or every `.txt` file below a directory. The findings get the node of `test`. Throws
- * a UsageError that names the first file that cannot be used.
+ * Reads a file, or every `.txt` file below a directory. The findings get the node and the workload
+ * file of `test`. Throws a UsageError that names the first file that cannot be used, except that
+ * `skipsUnloaded` leaves out the findings of other workload files.
  */
-export function loadFindings(path: string, test: RunSpec): readonly LoadedFinding[] {
-  const { node, initTimeoutSeconds } = test;
-  return asUsageError(String, () => listFiles(path)).map((file) => {
-    const finding = asUsageError(
-      (message) => `${file}: ${message}`,
-      () => parseFinding(readText(file)),
-    );
-    return { ...finding, path: file, spec: { ...finding.spec, node, initTimeoutSeconds } };
+export function loadFindings(
+  path: string,
+  test: RunSpec,
+  skipsUnloaded = false,
+): readonly LoadedFinding[] {
+  const { node, workloadFile, initTimeoutSeconds } = test;
+  return asUsageError(String, () => listFiles(path)).flatMap((file) => {
+    try {
+      const finding = parseFinding(readText(file));
+      const spec = { ...finding.spec, node, workloadFile, initTimeoutSeconds };
+      return { ...finding, path: file, spec };
+    } catch (error) {
+      if (skipsUnloaded && error instanceof UnloadedWorkload) return [];
+      throw new UsageError(`${file}: ${getErrorMessage(error)}`);
+    }
   });
 }
 

@@ -22,16 +22,21 @@ import { excerpt } from "../../harness/history/text.ts";
 import { formatStep, parseScenario } from "../../harness/run/faults/scenario.ts";
 import { DEFAULT_SPEC, type RunSpec } from "../../harness/spec.ts";
 import { type FailureKind } from "../../harness/workloads/failure.ts";
+import { describeUnloaded, isWorkloadName } from "../../harness/workloads/index.ts";
 import { checkOptions } from "../../harness/workloads/test-options.ts";
 import { asUsageError, integer, oneOf, UsageError, type Parser } from "../option-values.ts";
 import { groupByName, POSITIONAL, tokenize, type OptionValues } from "../options.ts";
 import { OPTIONS } from "../spec/options.ts";
 import { buildTestCommand } from "../spec/parse.ts";
+import { isWorkloadPath } from "../spec/workload.ts";
 
 export interface FindingFile extends Reproduction {
   /** The arguments that describe `base`. They include each setting that the user had fixed. */
   readonly foundWith: readonly string[];
 }
+
+/** The finding's workload is neither built in nor the one that `-w` loaded. */
+export class UnloadedWorkload extends UsageError {}
 
 const VERSION = 1;
 
@@ -85,7 +90,7 @@ export const RUN_OPTIONS: ReadonlySet<string> = new Set([
 export function formatFinding({ spec, failure, foundWith, runCount }: FindingFile): string {
   return [
     `eddy finding ${VERSION}`,
-    "# Replay with: eddy test --replay FILE --bin ./my-node",
+    `# Replay with: eddy test --replay FILE${spec.workloadFile ? " -w ./my-workload.ts" : ""} --bin ./my-node`,
     `failure: ${oneLine(failure.title)}`,
     `kind: ${oneLine(`${failure.kind} ${failure.type ?? ""}`)}`,
     `found with: ${foundWith.join(" ")}`.trim(),
@@ -108,8 +113,8 @@ export function formatRun(spec: RunSpec): readonly string[] {
 
 /** Resets the fields that `RUN_OPTIONS` cannot express. */
 export function withRunOptionsOnly(spec: RunSpec): RunSpec {
-  const { node, initTimeoutSeconds, scenario } = DEFAULT_SPEC;
-  return { ...spec, node, initTimeoutSeconds, scenario };
+  const { node, workloadFile, initTimeoutSeconds, scenario } = DEFAULT_SPEC;
+  return { ...spec, node, workloadFile, initTimeoutSeconds, scenario };
 }
 
 const FIELD = /^(failure|kind|found with|runs):\s*(.*)$/u;
@@ -193,9 +198,11 @@ export function readRunOptions(args: readonly string[]): OptionValues {
   for (const { name, value } of tokens) {
     if (name === POSITIONAL) throw new UsageError(`unexpected argument "${excerpt(value)}"`);
     if (!RUN_OPTIONS.has(name)) throw new UsageError(`a saved finding cannot contain --${name}`);
-    if (name === "workload" && /[./\\]/u.test(value)) {
+    if (name !== "workload" || isWorkloadName(value)) continue;
+    if (isWorkloadPath(value)) {
       throw new UsageError("a saved finding can name a workload, but not a file");
     }
+    throw new UnloadedWorkload(describeUnloaded(excerpt(value)));
   }
   return groupByName(tokens);
 }

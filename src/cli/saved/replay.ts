@@ -85,7 +85,7 @@ function selectFindings(
   values: OptionValues,
 ): readonly LoadedFinding[] {
   const workload = values.has("workload") ? spec.workload : undefined;
-  const findings = loadFindings(path, spec).filter(
+  const findings = loadFindings(path, spec, workload !== undefined).filter(
     (finding) => workload === undefined || finding.spec.workload === workload,
   );
   if (findings.length === 0) {

@@ -7,13 +7,15 @@ import { getWorkload } from "../../harness/workloads/index.ts";
 import { UsageError } from "../option-values.ts";
 import { formatCommandLine } from "../self.ts";
 
-export function rejectUnservedWorkload({ workload, node }: RunSpec): void {
+export function rejectUnservedWorkload({ workload, workloadFile, node }: RunSpec): void {
+  if (node.kind !== "built-in") return;
   // A workload has an `example` only if the built-in node does not support that workload.
   const { example } = getWorkload(workload);
-  if (example === undefined || node.kind !== "built-in") return;
+  if (example === undefined && workloadFile === undefined) return;
+  const suggestion = example === undefined ? "" : `. ${suggestExample(workload, example)}`;
   throw new UsageError(
     `eddy's built-in node does not support the ${workload} workload; specify a node with --bin ` +
-      `or --command. ${suggestExample(workload, example)}`,
+      `or --command${suggestion}`,
   );
 }
 

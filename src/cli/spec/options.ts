@@ -38,6 +38,7 @@ import {
   type Parser,
 } from "../option-values.ts";
 import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft } from "./settings.ts";
+import { workloadName } from "./workload.ts";
 
 const set = partSetter<Draft, "spec">("spec", DEFAULT_SPEC);
 const setOutput = partSetter<Draft, "output">("output", DEFAULT_OUTPUT);
@@ -151,9 +152,9 @@ const NODES: readonly Option<Draft>[] = [
 
 const WORKLOAD: readonly Option<Draft>[] = [
   defineOption(
-    "-w, --workload NAME",
-    WORKLOAD_NAMES.join(", "),
-    set("workload", oneOf(WORKLOAD_NAMES)),
+    "-w, --workload NAME|FILE",
+    `${WORKLOAD_NAMES.join(", ")}, or a file that defines your own workload`,
+    set("workload", workloadName),
   ),
   defineOption("--rate HZ", "operations per second across all clients", set("rate", number(0))),
   defineOption("--concurrency N", "number of clients; 2n means two per node", {

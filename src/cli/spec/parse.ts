@@ -23,18 +23,24 @@ import {
 import { boundedCount, MAX_SEED, OPTIONS, OUTPUT, REPLAY_OPTION } from "./options.ts";
 import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft, type TestCommand } from "./settings.ts";
 import { moveStrayWords } from "./stray-words.ts";
+import { isWorkloadPath, workloadNameOrFile } from "./workload.ts";
 
 /** A command line that has been split into options, but not yet interpreted. */
 export interface CommandLine {
   readonly values: OptionValues;
   readonly nodeArgs: readonly string[];
   readonly notes: readonly string[];
+  /** Set by `withWorkload`. */
+  readonly workloadFile?: string;
 }
 
-/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
-export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
+/**
+ * Parses recorded arguments. `workload` takes the place of a workload file that they name. Returns
+ * undefined for `--help`. Throws a UsageError on invalid arguments.
+ */
+export function parseTestArgs(args: readonly string[], workload?: string): TestCommand | undefined {
   const line = readCommandLine("test", args, [REPLAY_OPTION]);
-  return line && buildTestCommand(line);
+  return line && buildTestCommand(withWorkload(line, workload));
 }
 
 /**
@@ -59,17 +65,37 @@ export function readCommandLine(
 }
 
 /**
+ * If `input` is a path, runs that file and selects its workload. `input` must be the `-w` that the
+ * user typed, never a stored one.
+ */
+export function withWorkload(line: CommandLine, input: string | undefined): CommandLine {
+  if (input === undefined || !isWorkloadPath(input)) return line;
+  const values = new Map(line.values).set("workload", [workloadNameOrFile("workload", input)]);
+  return { ...line, values, workloadFile: input };
+}
+
+/** Like `readCommandLine`, but for the user's own command line, whose `-w` may load a file. */
+export function readUserCommandLine(
+  subcommand: string,
+  args: readonly string[],
+  ownOptions: readonly Option<never>[],
+): CommandLine | undefined {
+  const line = readCommandLine(subcommand, args, ownOptions);
+  return line && withWorkload(line, line.values.get("workload")?.at(-1));
+}
+
+/**
  * Options override `defaults`, which override the challenge's preset. Throws a UsageError if the
  * options are invalid.
  */
 export function buildTestCommand(line: CommandLine, defaults: Partial<RunSpec> = {}): TestCommand {
-  const { values, nodeArgs } = line;
+  const { values, nodeArgs, workloadFile } = line;
   const draft = buildDraft(line, defaults);
   validate(draft, values);
   const { spec, store, testCount, notes } = draft;
   const flags = OUTPUT.filter(({ name, isFlag }) => isFlag && values.has(name));
   const command = {
-    spec: { ...spec, node: withArgs(spec.node, nodeArgs) },
+    spec: { ...spec, workloadFile, node: withArgs(spec.node, nodeArgs) },
     testCount,
     choosesSeeds: false,
     output: { ...draft.output, store, flags: flags.map(({ name }) => `--${name}`) },

@@ -24,8 +24,8 @@ export function formatTestCommand(test: Test, store: StoreOptions): string {
 
 /** The command takes from `test` only what a saved finding leaves out, and `--virtual`. */
 export function formatReplayCommand(path: string, test: RunSpec, store: StoreOptions): string {
-  const { node, clock, initTimeoutSeconds } = test;
-  const nodeArgs = toArgs({ ...DEFAULT_SPEC, node, clock, initTimeoutSeconds }, []);
+  const { node, workloadFile, clock, initTimeoutSeconds } = test;
+  const nodeArgs = toArgs({ ...DEFAULT_SPEC, node, workloadFile, clock, initTimeoutSeconds }, []);
   return formatCommandLine(["test", ...option("--replay", path), ...storeArgs(store), ...nodeArgs]);
 }
 

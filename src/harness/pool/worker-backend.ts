@@ -8,6 +8,7 @@ import { needsTracing } from "../backends.ts";
 import { type BackendContext } from "../clusters/backend.ts";
 import { inDirectory } from "../clusters/directory.ts";
 import { selfCommand } from "../clusters/process/command.ts";
+import { WorkloadError } from "../custom/user-code.ts";
 import { VirtualTimeFailure } from "../errors.ts";
 import { startWatchdog } from "../clusters/process/watchdog.ts";
 import { replay, type RecordingLimits } from "../run/recording.ts";
@@ -138,8 +139,9 @@ export class WorkerBackend implements PooledBackend {
   }
 }
 
-/** Returns a successful reply unchanged. Throws a VirtualTimeFailure for an error reply. */
+/** Returns a successful reply unchanged. Throws for an error reply. */
 function unwrap(reply: WorkerReply): WorkerReply {
+  if (reply.type === "workload-error") throw new WorkloadError(reply.message);
   if (reply.type === "unsupported") throw new VirtualTimeFailure(reply.reason, reply.message);
   if (reply.type === "failed") throw new VirtualTimeFailure(reply.message);
   return reply;

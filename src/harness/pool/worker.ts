@@ -11,6 +11,8 @@
 import { openBackend } from "../backends.ts";
 import { type Backend } from "../clusters/backend.ts";
 import { type Library } from "../clusters/in-process/library/program.ts";
+import { loadWorkload } from "../custom/load.ts";
+import { WorkloadError } from "../custom/user-code.ts";
 import { describeFailure } from "../errors.ts";
 import { TracerLimit } from "../clusters/traced/limit.ts";
 import { startRecording, type Recording, type RecordingLimits } from "../run/recording.ts";
@@ -35,7 +37,7 @@ export interface RunRequest {
 }
 
 export type WorkerRequest =
-  /** Loads the node's program. This must be the first request. */
+  /** Loads the workload's file, if any, and the node's program. This must be the first request. */
   | PrepareRequest
   | RunRequest
   /** Ends the current run early. The worker still replies to "run", but never to "abort". */
@@ -54,6 +56,7 @@ export type WorkerReply =
    * the cause alone, as a clause that can be embedded in a longer sentence.
    */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
+  | { readonly type: "workload-error"; readonly message: string }
   | { readonly type: "failed"; readonly message: string };
 
 /** Sent periodically during a run, and when it ends. */
@@ -84,6 +87,10 @@ class TrialWorker {
     switch (request.type) {
       case "prepare": {
         const { spec, coreIndex, isIsolated } = request;
+        const { workload, workloadFile } = spec;
+        if (workloadFile !== undefined && loadWorkload(workloadFile, this.#library) !== workload) {
+          throw new WorkloadError(`${workloadFile} no longer defines the ${workload} workload`);
+        }
         this.#backend = await openBackend(spec, { library: this.#library, coreIndex, isIsolated });
         const { onUncaught } = this.#backend;
         if (onUncaught !== undefined) {
@@ -123,6 +130,7 @@ function reply(message: WorkerReply | WorkerProgress | undefined): void {
 }
 
 function toReply(error: unknown): WorkerReply {
+  if (error instanceof WorkloadError) return { type: "workload-error", message: error.message };
   if (error instanceof SpecError || error instanceof TracerLimit) {
     return { type: "unsupported", reason: error.reason, message: error.message };
   }

@@ -57,11 +57,12 @@ export type PlannedFault = { readonly atMs: number } & FaultAction;
  * for a challenge's limits, which apply only under the challenge's own load.
  */
 export function toSpec(plan: Plan, base: RunSpec = DEFAULT_SPEC): RunSpec {
-  const { node, clock, topology, initTimeoutSeconds, hasJitter } = base;
+  const { node, workloadFile, clock, topology, initTimeoutSeconds, hasJitter } = base;
   const { availability, consistencyModels, isDurable, isFaithful } = base;
   const { concurrency, recoverySeconds, ...options } = plan.options;
   return completeSpec({
     node,
+    workloadFile,
     clock,
     topology,
     initTimeoutSeconds,

@@ -22,7 +22,13 @@ import { checkRun, type CheckedRun, type RunMetadata } from "../verdict/checked-
 import { findFile, UnreadableFile, type ProgressCallback } from "./text-file.ts";
 import { estimatePace } from "../run/pace.ts";
 import { summaryWithoutVerdict } from "../verdict/summary.ts";
-import { getWorkload, inferWorkload, isWorkloadName } from "../workloads/index.ts";
+import {
+  describeUnloaded,
+  getWorkload,
+  inferWorkload,
+  isWorkloadName,
+  WORKLOAD_NAMES,
+} from "../workloads/index.ts";
 import { printable } from "../history/text.ts";
 
 /**
@@ -73,11 +79,7 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const { load, challenge, countedOperations = 0 } = metadata;
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
   const { workload } = checkOptions;
-  if (workload !== undefined && !isWorkloadName(workload)) {
-    throw new HistoryError(
-      `its workload, ${checkOptions.workload}, is not built in. Pass the workload's file with -w`,
-    );
-  }
+  if (workload !== undefined) checkWorkload(workload, metadata.judgedWith.workload);
   const hasArbitraryNames =
     workload !== undefined && getWorkload(workload).operations === undefined;
   const isComplete = metadata.end === "complete";
@@ -106,6 +108,14 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const isRunning = run.end === "running" && run.pid !== undefined && isAlive(run.pid);
   const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : checked.summary;
   return { ...checked, summary, path: historyPath, logDirectory };
+}
+
+/** One built-in workload may check the history of another, but a workload file only its own. */
+function checkWorkload(workload: string, recorded: string = workload): void {
+  if (!isWorkloadName(workload)) throw new HistoryError(describeUnloaded(workload));
+  const areBuiltIn = new Set([workload, recorded]).isSubsetOf(new Set(WORKLOAD_NAMES));
+  if (workload === recorded || areBuiltIn) return;
+  throw new HistoryError(`its workload is ${recorded}, but -w specifies ${workload}`);
 }
 
 function locateHistory(path: string): { historyPath: string; metadata: RunMetadata } {

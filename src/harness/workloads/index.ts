@@ -66,6 +66,11 @@ export function isWorkloadName(name: string): name is WorkloadName {
   return Object.hasOwn(WORKLOADS, name);
 }
 
+/** The error for stored data that names a workload which this process has not registered. */
+export function describeUnloaded(name: string): string {
+  return `its workload, ${name}, is not built in. Pass the workload's file with -w`;
+}
+
 function toWorkloadName(name: string): WorkloadName {
   if (!isWorkloadName(name)) throw new Error(`Unknown workload: ${name}`);
   return name;
