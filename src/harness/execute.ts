@@ -29,7 +29,7 @@ export interface RunFacts extends Omit<StoredRun, "exitCode" | "repeat"> {
 export async function execute(
   spec: RunSpec,
   backend: Backend,
-  context: BackendContext = {},
+  { isQuick, ...context }: BackendContext & Pick<CheckOptions, "isQuick"> = {},
 ): Promise<RunResult> {
   checkOptions(spec);
   const outcome = await backend.run(spec, context);
@@ -39,7 +39,8 @@ export async function execute(
   if (end !== "complete")
     return { spec, outcome, run, history, summary: summaryWithoutVerdict(end) };
   const logDirectory = context.directory && `${context.directory}/node-logs`;
-  return { ...checkRun(history, run, logDirectory), spec, outcome, run };
+  const judgedWith = { ...run.judgedWith, isQuick };
+  return { ...checkRun(history, { ...run, judgedWith }, logDirectory), spec, outcome, run };
 }
 
 /** True if a node exited during the run. Such a run fails whatever its verdict is. */

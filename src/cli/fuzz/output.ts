@@ -1,7 +1,7 @@
 /** Presents the result of `eddy fuzz` as text, as JSON and as an exit code. */
 
 import { type Suspect } from "../../harness/fuzz/confirm.ts";
-import { countOperations } from "../../harness/fuzz/coverage.ts";
+import { countOperations, isUnchecked } from "../../harness/fuzz/coverage.ts";
 import { type FuzzResult } from "../../harness/fuzz/fuzz.ts";
 import { suggestSeconds } from "../../harness/fuzz/gaps.ts";
 import { mayBeDueToSharedFiles } from "../../harness/fuzz/suspects.ts";
@@ -28,7 +28,7 @@ export function fuzzExitCode(result: FuzzReport): number {
 
 function verdictCode({ conclusion, coverage, undecided }: FuzzReport): number {
   if (conclusion === undefined) {
-    const isUndecided = coverage.runCount === 0 || undecided !== undefined;
+    const isUndecided = coverage.runCount === coverage.uncheckedCount || undecided !== undefined;
     return isUndecided ? ExitCode.unknown : ExitCode.valid;
   }
   const { status, failure } = conclusion.finding;
@@ -61,7 +61,7 @@ function printCoverage(out: Stream, result: FuzzReport): void {
     out.print(out.paint("warning", `${verdict}: no run finished.${advice}`));
     return;
   }
-  const isThorough = result.gaps.length === 0;
+  const isThorough = result.gaps.length === 0 && coverage.uncheckedCount === 0;
   const caveat = isValid && !isThorough ? ", but incomplete" : "";
   const text = `${verdict}${caveat}: no finding after ${effort} (${clocks}).`;
   out.print(out.paint(isValid && isThorough ? "success" : "warning", wrap(text)));
@@ -81,10 +81,16 @@ const SHARED_FILES_ADVICE =
 
 /** The sentences that say what the search did not try. */
 function describeCaveats(result: FuzzReport): readonly string[] {
-  const { gaps, unfinishedClocks, failedStartCount, signalExitCode } = result;
+  const { coverage, gaps, unfinishedClocks, failedStartCount, signalExitCode } = result;
   const sentences = unfinishedClocks.map((clock) => `No run in ${clock} time finished.`);
   if (failedStartCount > 0) {
     sentences.push(`Skipped ${pluralize(failedStartCount, "run")} that failed during start-up.`);
+  }
+  if (coverage.uncheckedCount > 0) {
+    sentences.push(
+      `The checker ran out of budget in ${pluralize(coverage.uncheckedCount, "run")}, which may ` +
+        "hide a failure. A lower --rate or --concurrency makes runs easier to check.",
+    );
   }
   if (gaps.length === 0) return sentences;
   const missing = gaps.map(({ text }) => text);
@@ -109,7 +115,8 @@ export function describeTrial(
     pluralize(verdict?.faults.length ?? 0, "fault"),
     `${spec.clock} time`,
   ];
-  return `Run ${runNumber}: ${details.join(", ")}: ${suspect?.failure.title ?? "passed"}`;
+  const result = suspect?.failure.title ?? (isUnchecked(trial) ? "too hard to check" : "passed");
+  return `Run ${runNumber}: ${details.join(", ")}: ${result}`;
 }
 
 export function toJson(result: FuzzReport): object {
@@ -126,6 +133,7 @@ export function toJson(result: FuzzReport): object {
       seed: command.space.base.seed,
       "run-count": coverage.runCount,
       "real-time-run-count": realTimeRunCount,
+      "unchecked-run-count": coverage.uncheckedCount,
       "search-ms": Math.round(searchMs),
       varied: coverage,
       "not-covered": gaps.map(({ name }) => name),

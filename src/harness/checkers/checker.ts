@@ -31,6 +31,8 @@ export interface RunContext {
   readonly consistencyModels?: readonly string[] | undefined;
   /** The reads that nodes sent to a service, such as seq-kv, and that returned stale state. */
   readonly staleReads?: readonly StaleRead[] | undefined;
+  /** True if the run is one of many, so a checker should give up early rather than hold them up. */
+  readonly isQuick?: boolean | undefined;
 }
 
 export interface WorkloadInput extends RunContext {
@@ -94,6 +96,8 @@ export interface WorkloadVerdict {
   readonly caveats?: readonly string[];
   /** The explanation to show if the verdict is unknown. */
   readonly unknownText?: string | undefined;
+  /** True if the checker gave up on some of the history. */
+  readonly isOutOfBudget?: boolean | undefined;
   /** The explanation to show if the run fails a check that Maelstrom does not have. */
   readonly stricterText?: string;
   /** Workload-specific rows for the summary. */

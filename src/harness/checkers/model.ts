@@ -53,12 +53,18 @@ export type ModelVerdict<Operation> =
 const BASE_BUDGET = 4_000_000;
 /** Added to the budget, so that a history is never unknown merely because it is long. */
 const BUDGET_PER_OPERATION = 200;
+/** A quick check gets this fraction of the base budget. */
+const QUICK_FRACTION = 1 / 40;
 /** A call of the model costs one unit for this many characters of state, which bounds memory. */
 const CHARACTERS_PER_UNIT = 40;
 /** The work in one turn of the lowest level. The nth lowest level gets 1/n of it. */
 const TURN_WORK = 1000;
 /** Finding out whether a reply was allowed takes a search, so only this many are tried. */
 const MAX_REPLIES = 8;
+
+export function budgetFor(operationCount: number, isQuick = false): number {
+  return BASE_BUDGET * (isQuick ? QUICK_FRACTION : 1) + BUDGET_PER_OPERATION * operationCount;
+}
 
 /**
  * Checks independent partitions of a history, and stops at the first that is not linearizable. They
@@ -67,7 +73,7 @@ const MAX_REPLIES = 8;
 export function* checkModel<Operation extends ModelOperation>(
   model: Model,
   partitions: readonly (readonly Operation[])[],
-  budget: number = BASE_BUDGET + BUDGET_PER_OPERATION * partitions.flat().length,
+  budget: number = budgetFor(partitions.flat().length),
 ): Generator<void, ModelVerdict<Operation>> {
   const initial = new StateTable(model).intern(model.initial);
   const searches = new Set(partitions.map((operations) => new Search(initial, operations)));

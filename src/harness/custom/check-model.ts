@@ -1,7 +1,7 @@
 /** Checks a history against a workload file's `model`, and explains the result. */
 
-import { checkModel, type Model, type ModelOperation } from "../checkers/model.ts";
-import { type Reason, type WorkloadVerdict } from "../checkers/checker.ts";
+import { budgetFor, checkModel, type Model, type ModelOperation } from "../checkers/model.ts";
+import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Call, formatCallTimes, formatNode } from "../history/calls.ts";
 import { excerpt, formatList, pluralize } from "../history/text.ts";
 import { type ModelDefinition } from "./definition.ts";
@@ -32,7 +32,7 @@ interface KeyedOperation extends ModelOperation {
 
 export function checkAgainstModel(
   model: ModelDefinition,
-  calls: readonly Call[],
+  { calls, isQuick }: WorkloadInput,
   code: UserCode,
 ): PartialVerdict {
   const effective = calls
@@ -54,7 +54,8 @@ export function checkAgainstModel(
     };
   });
   const partitions = Map.groupBy(operations, ({ key }) => key);
-  const verdict = code.finish("step", checkModel(toModel(model), [...partitions.values()]));
+  const budget = budgetFor(operations.length, isQuick);
+  const verdict = code.finish("step", checkModel(toModel(model), [...partitions.values()], budget));
   const scope = keys === undefined ? "" : ` on ${pluralize(partitions.size, "key")}`;
   const validText = `all operations${scope} are linearizable`;
   if (verdict.validity === true) return { validity: true, validText, reasons: [] };

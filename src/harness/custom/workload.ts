@@ -87,7 +87,7 @@ function checkHistory(
 ): WorkloadVerdict {
   const { calls } = input;
   const parts = [
-    ...(model === undefined ? [] : [checkAgainstModel(model, calls, code)]),
+    ...(model === undefined ? [] : [checkAgainstModel(model, input, code)]),
     ...(check === undefined ? [] : [runCheck(check, input, code)]),
   ];
   const hasSuccess = calls.some(
@@ -104,6 +104,7 @@ function checkHistory(
     validText: parts.map((part) => part.validText).join(", and "),
     unknownText: hasSuccess ? unknowns[0] : "no operation succeeded",
     caveats: unknowns,
+    isOutOfBudget: unknowns.length > 0,
     reasons,
     toEdn: () => ednMap({ "valid?": validityToEdn(validity), anomalies }),
   };

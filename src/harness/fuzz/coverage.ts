@@ -15,6 +15,8 @@ type Measure = "operations" | "nodes" | "clients-per-node" | "keys" | "latency-m
 
 export class Coverage {
   runCount = 0;
+  /** The number of runs on which the checker gave up. */
+  uncheckedCount = 0;
   operationCount = 0;
   readonly #ranges = new Map<Measure, Range>();
   readonly #distributions = new Set<string>();
@@ -24,6 +26,7 @@ export class Coverage {
     const { spec } = result;
     const operationCount = countOperations(result);
     this.runCount++;
+    if (isUnchecked(result)) this.uncheckedCount++;
     this.operationCount += operationCount;
     this.#extend("operations", operationCount);
     this.#extend("nodes", spec.nodes.length);
@@ -90,6 +93,10 @@ function isOneWay({ cuts }: FaultRecord): boolean {
   return cuts.some(([receiver, sources]) =>
     sources.some((source) => !blocked.get(source)?.includes(receiver)),
   );
+}
+
+export function isUnchecked({ verdict }: RunResult): boolean {
+  return verdict?.workloadVerdict.isOutOfBudget === true;
 }
 
 /** The number of operations before the final reads. */

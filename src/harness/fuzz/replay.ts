@@ -12,6 +12,7 @@ import { type ClockKind, type RunSpec } from "../spec.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { withoutShrinking, type Conclusion } from "./conclude.ts";
 import { confirm, type Finding, type Suspect } from "./confirm.ts";
+import { isUnchecked } from "./coverage.ts";
 import { type Reproduction } from "./reproduce.ts";
 import { makeSearchSpace, type FuzzOptions } from "./space.ts";
 import { failedAtStartup, suspectsIn, withLongRecovery } from "./suspects.ts";
@@ -29,7 +30,7 @@ export interface Judgement {
   readonly dismissedCount: number;
   /** The clock of each run that finished. */
   readonly clocks: readonly ClockKind[];
-  /** False if there is no finding, but a run was aborted or skipped. */
+  /** False if there is no finding, but a run was aborted, skipped or too hard to check. */
   readonly isComplete: boolean;
 }
 
@@ -60,6 +61,7 @@ export async function judge(
   let finding: Finding | undefined;
   let undecided: Suspect | undefined;
   let dismissedCount = 0;
+  let checkedCount = 0;
   try {
     // Suspects are confirmed one at a time, so that their reruns cannot overload each other.
     for (const run of runs) {
@@ -67,6 +69,7 @@ export async function judge(
       if (trial === undefined) break;
       if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
+      if (!isUnchecked(trial)) checkedCount++;
       const suspects = suspectsIn(trial, base);
       const failure = suspects.find((other) => isExpected(other, expected)) ?? suspects[0];
       if (failure === undefined) continue;
@@ -83,7 +86,7 @@ export async function judge(
     found.abort();
     await settled;
   }
-  const isComplete = finding !== undefined || (clocks.length === runCount && !signal.aborted);
+  const isComplete = finding !== undefined || (checkedCount === runCount && !signal.aborted);
   return { finding, undecided, dismissedCount, clocks, isComplete };
 }
 

@@ -275,7 +275,9 @@ class TrialPool implements Pool {
     const { recording, observer: recorder } = startRecording(this.#options.limits);
     const observer = combineObservers(recorder, job.observer ?? {});
     try {
-      const result = await execute(spec, this.#backendFor(clock), { observer, signal });
+      // The check blocks this thread, which also drives the runs in real time.
+      const context = { observer, signal, isQuick: true };
+      const result = await execute(spec, this.#backendFor(clock), context);
       if (result.outcome.end === "aborted") return undefined;
       const mayHaveSharedFiles = this.#mayShareFiles && attempt.hasOverlapped;
       return { ...result, recording, mayHaveSharedFiles };

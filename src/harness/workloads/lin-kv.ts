@@ -205,6 +205,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     validity,
     validText: `all operations on ${pluralize(keys.length, "key")} are linearizable`,
     unknownText: unknowns[0],
+    isOutOfBudget: unknowns.length > 0,
     caveats: validity === true ? describeUnmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
     // The per-key results do not follow the format of Knossos, Jepsen's linearizability checker.
