@@ -70,6 +70,7 @@ const FIELDS: {
   clock: fc.constantFrom("real", "virtual"),
   challenge: optional(fc.constantFrom(...CHALLENGES.map(({ name }) => name))),
   workload: fc.constantFrom(...WORKLOAD_NAMES),
+  workloadFile: fc.constant(undefined),
   nodes: fc.oneof(
     fc.integer({ min: 1, max: 9 }).map(nodeNames),
     fc.shuffledSubarray(["n0", "n1", "-a", "b.1", "7"], { minLength: 1 }),

@@ -39,6 +39,7 @@ describe("defaults", () => {
         ...DEFAULT_OPTIONS,
         seed,
         node: builtInNode(),
+        workloadFile: undefined,
         clock: "real",
         availability: undefined,
         isDurable: false,
