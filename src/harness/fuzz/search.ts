@@ -219,8 +219,18 @@ export class Search {
     });
   }
 
-  /** Submits generated runs until a few are waiting in the pool's queue. */
+  /** Generating a run calls the workload's code, which may throw, and callbacks call this method. */
   #fill(): void {
+    try {
+      this.#submitRuns();
+    } catch (error) {
+      this.#stop();
+      this.#idle.reject(error);
+    }
+  }
+
+  /** Submits generated runs until a few are waiting in the pool's queue. */
+  #submitRuns(): void {
     const isVirtual = this.#pool.clock === "virtual";
     const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.concurrency : 1;
     while (this.#queuedCount < maxQueued && this.#hasMoreRuns()) {
