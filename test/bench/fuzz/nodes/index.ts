@@ -18,6 +18,8 @@ export interface BenchmarkNode {
   readonly bug: string;
 }
 
+const EXAMPLES = join(import.meta.dir, "../../../../src/examples");
+
 const NODES: readonly Omit<BenchmarkNode, "file">[] = [
   {
     name: "broadcast-idle-gossip",
@@ -95,6 +97,23 @@ const NODES: readonly Omit<BenchmarkNode, "file">[] = [
     name: "txn-stale-retry",
     args: ["-w", "txn-list-append", "--node-count", "2", "--time-limit", "10", "--rate", "100"],
     bug: "A retried transaction returns the reads of its first attempt.",
+  },
+  {
+    name: "lock-blind-acquire",
+    args: ["-w", join(EXAMPLES, "lock-workload.ts"), "--node-count", "3"],
+    bug: "Takes a free lock with a plain write instead of cas.",
+  },
+  {
+    name: "or-set-reused-tag",
+    args: [
+      "-w",
+      join(EXAMPLES, "or-set-workload.ts"),
+      "--node-count",
+      "3",
+      "--nemesis",
+      "partition",
+    ],
+    bug: "Reuses the tag of a removed add, so adding the element again has no effect.",
   },
 ];
 
