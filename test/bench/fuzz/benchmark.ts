@@ -17,6 +17,7 @@
  *     --repeats N     runs each printed command N times
  *     --virtual       lets eddy use virtual time instead of forcing real time
  *     --seeds LIST    fuzzes each node once per seed, and prints its median search time
+ *     --search-only   stops each search before shrinking, and repeats nothing
  *     --verbose       prints the explanation of each finding
  *
  * Exits with 1 if the fuzzer misses a bug, or reports one in a correct node.
@@ -28,7 +29,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shellQuote } from "../../../src/harness/history/text.ts";
 import { median } from "../median.ts";
-import { runEddy } from "../../support/process.ts";
+import { runEddy, type ProcessResult } from "../../support/process.ts";
 import { BENCHMARK_NODES } from "./nodes/index.ts";
 import { compileRaft, RAFT_BUGS, raftArgs } from "./raft/index.ts";
 
@@ -41,6 +42,7 @@ const { values: options } = parseArgs({
     repeats: { type: "string", default: "10" },
     virtual: { type: "boolean", default: false },
     seeds: { type: "string" },
+    "search-only": { type: "boolean", default: false },
     verbose: { type: "boolean", default: false },
   },
 });
@@ -60,8 +62,9 @@ interface FuzzJson {
   readonly finding: {
     readonly title: string;
     readonly status: string;
-    readonly "operation-count": number;
-    readonly reproduce: string;
+    /** Absent with --search-only, as is `reproduce`. */
+    readonly "operation-count"?: number;
+    readonly reproduce?: string;
   } | null;
 }
 
@@ -160,23 +163,20 @@ async function measure({ name, args }: Subject, seed: string | undefined): Promi
   const clock = options.virtual ? [] : ["--real-time"];
   const seedArgs = seed === undefined ? [] : ["--seed", seed];
   const fuzzArgs = [...clock, ...seedArgs, "--time", options.time, "--store", store, ...args];
-  const { stdout, stderr, exitCode } = await runEddy("", [
-    "fuzz",
-    "--json",
-    "--no-save",
-    ...fuzzArgs,
-  ]);
+  const command = ["fuzz", "--json", "--no-save", ...fuzzArgs];
+  const { stdout, stderr, exitCode } = await (options["search-only"]
+    ? runSearch(command)
+    : runEddy("", command));
   if (stdout === "") throw new Error(`eddy fuzz failed on ${name}:\n${stderr}`);
   const { fuzz, finding }: FuzzJson = JSON.parse(stdout);
   const effort = `${fuzz["run-count"]} runs, search ${seconds(fuzz["search-ms"])}, total ${seconds(performance.now() - startMs)}`;
 
   const repeats = Number(options.repeats);
-  const failedCount = finding === null ? 0 : await countFailures(finding.reproduce, repeats);
-  const result =
-    finding === null
-      ? "no finding"
-      : `${finding.title} (${finding.status}), ${finding["operation-count"]} operations, ` +
-        `reproduced ${failedCount}/${repeats}`;
+  const { reproduce, "operation-count": operationCount = Infinity } = finding ?? {};
+  const failedCount = reproduce === undefined ? 0 : await countFailures(reproduce, repeats);
+  const shrunk =
+    reproduce && `, ${operationCount} operations, reproduced ${failedCount}/${repeats}`;
+  const result = finding ? `${finding.title} (${finding.status})${shrunk ?? ""}` : "no finding";
   const label = seed === undefined ? name : `${name}, seed ${seed}`;
   console.log(`${label.padEnd(42)} exit ${exitCode}  ${effort}: ${result}`);
   if (options.verbose || (options.correct && exitCode !== 0)) console.log(stderr);
@@ -184,9 +184,17 @@ async function measure({ name, args }: Subject, seed: string | undefined): Promi
     name,
     searchMs: finding === null ? Infinity : fuzz["search-ms"],
     isFound: finding !== null,
-    isSmall: finding !== null && finding["operation-count"] <= MAX_OPERATIONS,
+    isSmall: operationCount <= MAX_OPERATIONS,
     isReliable: finding !== null && failedCount >= 0.9 * repeats,
   };
+}
+
+async function runSearch(args: readonly string[]): Promise<ProcessResult> {
+  const file = join(import.meta.dir, "search.ts");
+  const { stdout, stderr, exitCode } = await Bun.$`${process.execPath} ${file} ${args}`
+    .nothrow()
+    .quiet();
+  return { stdout: stdout.toString(), stderr: stderr.toString(), exitCode };
 }
 
 /** A search that found nothing counts as slower than any other. */
@@ -239,10 +247,12 @@ if (seeds.length > 1 && !options.correct) {
 
 const count = (field: "isFound" | "isSmall" | "isReliable"): number =>
   measurements.filter((measurement) => measurement[field]).length;
+const shrinking =
+  `, ${count("isSmall")} shrunk to at most ${MAX_OPERATIONS} operations, ` +
+  `${count("isReliable")} reproduced at least 9 times in 10`;
 console.log(
   options.correct
     ? `\n${count("isFound")} false alarms in ${measurements.length} searches`
-    : `\n${count("isFound")} of ${measurements.length} found, ${count("isSmall")} shrunk to at most ` +
-        `${MAX_OPERATIONS} operations, ${count("isReliable")} reproduced at least 9 times in 10`,
+    : `\n${count("isFound")} of ${measurements.length} found${options["search-only"] ? "" : shrinking}`,
 );
 process.exitCode = count("isFound") === (options.correct ? 0 : measurements.length) ? 0 : 1;

@@ -1,0 +1,28 @@
+/**
+ * Runs the search of `eddy fuzz` with the same arguments, but stops before shrinking. Prints the
+ * part of the JSON that benchmark.ts needs.
+ */
+
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { Search } from "../../../src/harness/fuzz/search.ts";
+import { openPool } from "../../../src/harness/pool/pool.ts";
+
+async function search(args: readonly string[]): Promise<void> {
+  const command = parseFuzzArgs(args);
+  if (command === undefined) return;
+  const { space, isRealTime, jobs } = command;
+  await using pool = await openPool(space.base, { isRealTime, jobs });
+  const startMs = performance.now();
+  const searching = new Search(command, pool);
+  await searching.run(new AbortController().signal);
+  const { coverage, finding } = searching.result();
+  const json = {
+    fuzz: { "run-count": coverage.runCount, "search-ms": performance.now() - startMs },
+    finding: finding ? { title: finding.failure.title, status: finding.status } : null,
+  };
+  console.log(JSON.stringify(json));
+}
+
+// The pool starts its workers by running the main script again.
+if (process.argv[2] === "fuzz") await search(process.argv.slice(3));
+else await import("../../../src/main.ts");
