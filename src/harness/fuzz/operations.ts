@@ -78,17 +78,33 @@ function generateTimes(
 }
 
 /**
- * Returns a function that generates requests. The function uses the workload's own generator, so
- * that a node receives only requests that Maelstrom could send. In some runs the function discards
- * most reads, because a short run reveals little unless most of its operations are writes.
+ * Returns a function that generates requests. In some runs the function discards most reads,
+ * because a short run reveals little unless most of its operations are writes.
  */
 function makeRequestGenerator(random: Random, options: TestOptions): () => PacketContent {
-  const { workload, nodes, concurrency } = options;
-  const generator = getWorkload(workload).makeGenerator(random, options);
+  const { workload } = options;
+  const nextRequest = makeRequestSource(random, options);
   // Without final reads, only the script's own reads can observe its writes.
   const { roles = {} } = getWorkload(workload).requests;
   const needsReads = Object.values(roles).includes("read") && !hasFinalPhase(workload);
   const skipReadProbability = needsReads ? 0 : random.pick([0, 0.6, 0.9]);
+  return () => {
+    for (;;) {
+      const { body, isRead } = nextRequest();
+      if (!(isRead && random.chance(skipReadProbability))) return body;
+    }
+  };
+}
+
+export interface GeneratedRequest {
+  readonly body: PacketContent;
+  readonly isRead: boolean;
+}
+
+/** Uses the workload's own generator, so that a node gets only requests that Maelstrom could send. */
+export function makeRequestSource(random: Random, options: TestOptions): () => GeneratedRequest {
+  const { workload, nodes, concurrency } = options;
+  const generator = getWorkload(workload).makeGenerator(random, options);
   return () => {
     for (;;) {
       // A generator may use the client's index to choose between reading and writing. Pass
@@ -97,9 +113,8 @@ function makeRequestGenerator(random: Random, options: TestOptions): () => Packe
       const caller = { index, process: 0, node: nodes[index % nodes.length] ?? "" };
       const invocation = generator.next(caller, 0);
       const role = roleOf(workload, invocation.f);
-      const isRead = role === "read" || role === "poll";
-      if (role === "local" || (isRead && random.chance(skipReadProbability))) continue;
-      return toRequest(workload, invocation);
+      if (role === "local") continue;
+      return { body: toRequest(workload, invocation), isRead: role === "read" || role === "poll" };
     }
   };
 }

@@ -1,6 +1,7 @@
 /**
  * The order of the fuzzer's runs. The basics come first: one run for each thing that any search
- * should try. They are followed by random runs that grow (see generate.ts).
+ * should try. They are followed by random runs that grow (see generate.ts). If the nodes may elect
+ * a leader, those alternate with failover runs (see failover.ts).
  */
 
 import { type Trial } from "../pool/pool.ts";
@@ -10,6 +11,7 @@ import { hasFinalPhase, toScenario } from "../shrink/plan.ts";
 import { type RunSpec } from "../spec.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { injectedFaults } from "./coverage.ts";
+import { allowsFailover, generateFailover } from "./failover.ts";
 import { appliesTo, generateActions } from "./faults.ts";
 import { generateRun, withoutFractionalGoal } from "./generate.ts";
 import { generateOperations } from "./operations.ts";
@@ -51,10 +53,17 @@ export class Schedule {
   at(index: number): ScheduledRun {
     const basic = this.basics[index];
     if (basic !== undefined) return basic;
-    const spec = generateRun(this.#space, index - this.basics.length);
+    const spec = this.#generate(index - this.basics.length);
     const burst = this.basics.find(({ name }) => name === "burst");
     if (burst === undefined || !BURST_INDEXES.has(index)) return { spec, needsRealTime: false };
     return { spec: { ...burst.spec, seed: spec.seed }, needsRealTime: true };
+  }
+
+  #generate(index: number): RunSpec {
+    const space = this.#space;
+    if (!allowsFailover(space)) return generateRun(space, index);
+    const generate = index % 2 === 0 ? generateFailover : generateRun;
+    return generate(space, Math.floor(index / 2));
   }
 }
 
