@@ -1,0 +1,110 @@
+import { beforeEach, expect, test } from "bun:test";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readRunOverview } from "../../../src/harness/store/run-list.ts";
+import { QUEUE } from "../../harness/custom/files.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { runEddy } from "../../support/process.ts";
+
+const directory = emptyDirectory();
+
+const NODE = `--bin ${join(import.meta.dir, "local-queue.ts")}`;
+const FAILING_TEST = `test -w queue.ts --virtual --node-count 2 --time-limit 2 --seed 1 ${NODE}`;
+const FUZZ = `fuzz -w queue.ts --virtual --seed 1 --jobs 1 --json ${NODE}`;
+
+function write(name: string, text: string): void {
+  writeFileSync(join(directory, name), text);
+}
+
+async function eddy(line: string, cwd = directory) {
+  const { exitCode, stdout, stderr } = await runEddy("", line.split(" "), { cwd });
+  return { exitCode, stdout, stderr };
+}
+
+beforeEach(() => {
+  write("queue.ts", `${QUEUE}console.error("LOADED");`);
+  write("stack.ts", QUEUE.replace('"queue"', '"stack"'));
+});
+
+test("a stored run needs -w again, with a file of the same workload", async () => {
+  const { exitCode, stdout } = await eddy(FAILING_TEST);
+  expect(exitCode).toBe(1);
+  expect(stdout).toMatch(/^Shrink: .* shrink -w queue\.ts$/mu);
+  expect(stdout).toMatch(/^Repeat: .* -w queue\.ts /mu);
+  const overview = readRunOverview(join(directory, "store/latest"));
+  expect(overview).toMatchObject({ workload: "queue", status: false });
+  for (const command of ["check", "report", "shrink"]) {
+    const { stderr } = await eddy(`${command} store`);
+    expect(stderr).toContain("Pass the workload's file with -w");
+    expect(stderr).not.toContain("LOADED");
+    const other = await eddy(`${command} -w stack.ts store`);
+    expect(other.stderr).toContain("its workload is queue, but -w specifies stack");
+  }
+  expect((await eddy("check -w queue.ts store")).exitCode).toBe(1);
+  expect((await eddy("report -w queue.ts store")).exitCode).toBe(0);
+});
+
+test("shrink never loads the recorded file, and finds -w from another directory", async () => {
+  await eddy(FAILING_TEST);
+  write("queue.ts", 'throw new Error("the recorded file was loaded");');
+  mkdirSync(join(directory, "other"));
+  write("other/copy.ts", QUEUE);
+  const { exitCode, stdout } = await eddy("shrink -w copy.ts ../store", join(directory, "other"));
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/^Reproduce: .* -w \S*other\/copy\.ts /mu);
+});
+
+test("a saved finding has only the workload's name, and is replayed with -w", async () => {
+  const { finding } = JSON.parse((await eddy(`${FUZZ} --node-count 2`)).stdout);
+  expect(finding).toMatchObject({ title: "not linearizable", "operation-count": 2 });
+  const text = readFileSync(join(directory, finding.saved), "utf8");
+  expect(text).toContain("\n-w queue\n");
+  expect(text).not.toContain("queue.ts");
+  write("eddy-regressions/unrelated.txt", text.replaceAll("-w queue", "-w lock"));
+  const replay = `test --replay eddy-regressions ${NODE}`;
+  expect((await eddy(`${replay} -w queue.ts`)).stdout).toContain("0 of 1 replay passed");
+  expect((await eddy(replay)).stderr).toContain("Pass the workload's file with -w");
+  expect((await eddy(`${replay} -w stack.ts`)).stderr).toContain("no saved findings for the stack");
+  expect(Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).exitCode).toBe(1);
+});
+
+const CHECK_FEW = 'check(ops) { if (ops.length < 3) throw new Error("few"); }, model: {';
+
+test.each([
+  ["generate, in a test", FAILING_TEST, 'type: "dequeue"', ""],
+  ["generate, in a worker", `${FUZZ} --node-count 1`, "random() <", "(process.send && x) <"],
+  ["generate, in the search", `${FUZZ} --node-count 1`, "random() <", "(index > 5 && x) <"],
+  ["step, in the search", `${FUZZ} --node-count 1`, "queue.slice(1)", "queue.x()"],
+  ["check, while shrinking", `${FUZZ} --node-count 2`, "model: {", CHECK_FEW],
+])("a mistake in %s is a usage error, and no finding", async (_, line, from, to) => {
+  write("queue.ts", QUEUE.replace(from, to));
+  const { exitCode, stderr } = await eddy(line);
+  expect(exitCode).toBe(64);
+  expect(stderr).toMatch(/^(?:Seed 1\n)?eddy \w+: Workload error at \S*queue\.ts.*\n$/u);
+  expect(existsSync(join(directory, "eddy-regressions"))).toBe(false);
+});
+
+test("a search is unknown if the checker gave up on every run", async () => {
+  // Enqueues in any order give a new state, and none of the orders explains the last reply.
+  const steps = Array.from({ length: 12 }, (_, value) => {
+    return `0s ask n0 {"type":"enqueue","value":${value}}`;
+  });
+  write("steps.txt", [...steps, '1s ask n0 {"type":"dequeue"}'].join("\n"));
+  write("queue.ts", QUEUE.replace("queue[0] ?? null", "-1"));
+  const { exitCode, stdout } = await eddy(
+    `${FUZZ} --node-count 1 --rate 0 --scenario steps.txt --test-count 1`,
+  );
+  expect(exitCode).toBe(2);
+  expect(JSON.parse(stdout).fuzz).toMatchObject({ "run-count": 1, "unchecked-run-count": 1 });
+});
+
+test.each([
+  ["test -w queue.ts", "specify a node with --bin or --command"],
+  [`test -w queue ${NODE}`, "To use your own workload, pass its file"],
+  [`fuzz -w missing.ts ${NODE}`, "There is no workload file at missing.ts"],
+  [`play -w queue.ts ${NODE}`, "cannot use the workload file queue.ts here"],
+])("rejects eddy %s", async (line, message) => {
+  const { exitCode, stderr } = await eddy(line);
+  expect(exitCode).toBe(64);
+  expect(stderr).toContain(message);
+});
