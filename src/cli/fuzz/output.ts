@@ -28,7 +28,8 @@ export function fuzzExitCode(result: FuzzReport): number {
 
 function verdictCode({ conclusion, coverage, undecided }: FuzzReport): number {
   if (conclusion === undefined) {
-    const isUndecided = coverage.runCount === coverage.uncheckedCount || undecided !== undefined;
+    const provesNothing = coverage.runCount === coverage.uncheckedCount || coverage.hasOnlyFailures;
+    const isUndecided = provesNothing || undecided !== undefined;
     return isUndecided ? ExitCode.unknown : ExitCode.valid;
   }
   const { status, failure } = conclusion.finding;
@@ -86,6 +87,7 @@ function describeCaveats(result: FuzzReport): readonly string[] {
   if (failedStartCount > 0) {
     sentences.push(`Skipped ${pluralize(failedStartCount, "run")} that failed during start-up.`);
   }
+  if (coverage.hasOnlyFailures) sentences.push("No operation succeeded in any run.");
   if (coverage.uncheckedCount > 0) {
     sentences.push(
       `The checker ran out of budget in ${pluralize(coverage.uncheckedCount, "run")}, which may ` +

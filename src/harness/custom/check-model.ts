@@ -165,9 +165,11 @@ function describeUnknown({ call, key }: KeyedOperation, peers: readonly KeyedOpe
   const indeterminate = peers.filter(
     ({ invoked, completion }) => completion === undefined && invoked < call.completion.index,
   );
+  const { length } = indeterminate;
+  const cause = length === 0 ? "" : `, after ${pluralize(length, "indeterminate operation")}`;
   return (
-    `gave up on ${describeScope(key)}: the search ran out of budget at ${describeCall(call)}, after ` +
-    `${pluralize(indeterminate.length, "indeterminate operation")}. Try a shorter test, a lower rate or fewer clients`
+    `gave up on ${describeScope(key)}: the search ran out of budget at ${describeCall(call)}${cause}. ` +
+    "Try a shorter test, a lower rate or fewer clients"
   );
 }
 

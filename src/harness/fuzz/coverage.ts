@@ -18,14 +18,21 @@ export class Coverage {
   /** The number of runs on which the checker gave up. */
   uncheckedCount = 0;
   operationCount = 0;
+  #hasSuccess = false;
   readonly #ranges = new Map<Measure, Range>();
   readonly #distributions = new Set<string>();
   readonly #faults = new Set<string>();
+
+  /** True if requests were sent, but none succeeded in any run. */
+  get hasOnlyFailures(): boolean {
+    return this.operationCount > 0 && !this.#hasSuccess;
+  }
 
   record(result: RunResult): void {
     const { spec } = result;
     const operationCount = countOperations(result);
     this.runCount++;
+    this.#hasSuccess ||= result.history.some(({ type }) => type === "ok");
     if (isUnchecked(result)) this.uncheckedCount++;
     this.operationCount += operationCount;
     this.#extend("operations", operationCount);

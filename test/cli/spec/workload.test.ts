@@ -98,6 +98,14 @@ test("a search is unknown if the checker gave up on every run", async () => {
   expect(JSON.parse(stdout).fuzz).toMatchObject({ "run-count": 1, "unchecked-run-count": 1 });
 });
 
+test("a search is unknown if no operation ever succeeded", async () => {
+  // The node answers both requests with "not supported".
+  write("queue.ts", QUEUE.replaceAll(/"(en|de)queue"/gu, '"$1list"'));
+  const { exitCode, stderr } = await eddy(`${FUZZ} --node-count 1 --test-count 2`);
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain("No operation succeeded in any run.");
+});
+
 test.each([
   ["test -w queue.ts", "specify a node with --bin or --command"],
   [`test -w queue ${NODE}`, "To use your own workload, pass its file"],
