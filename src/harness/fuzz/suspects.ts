@@ -5,17 +5,12 @@
  */
 
 import { isClient } from "../../node/message.ts";
-import { pairCalls, type Call } from "../history/calls.ts";
+import { pairCalls, type Call, hasTimedOut } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
 import { type Trial } from "../pool/pool.ts";
 import { type NetworkEvent } from "../run/recording.ts";
 import { failuresIn, isTimeout } from "../shrink/failure.ts";
-import {
-  FAILED_FINAL_READ,
-  type Failure,
-  type FailureKind,
-  hasTimedOut,
-} from "../workloads/failure.ts";
+import { FAILED_FINAL_READ, type Failure, type FailureKind } from "../workloads/failure.ts";
 import { hasFinalPhase } from "../shrink/plan.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { getWorkload } from "../workloads/index.ts";

@@ -5,13 +5,13 @@
  * is missing a value.
  */
 
-import { formatNode, pairCalls, type Call } from "../history/calls.ts";
+import { formatNode, pairCalls, type Call, hasTimedOut } from "../history/calls.ts";
 import { formatValue } from "../history/text.ts";
 import { findStackTraces } from "../run/stack-traces.ts";
 import { type Outcome } from "../run/outcome.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
-import { hasTimedOut, invocationTimes, type Failure } from "../workloads/failure.ts";
+import { invocationTimes, type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { roleOf } from "./requests.ts";
 

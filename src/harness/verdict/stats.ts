@@ -23,6 +23,7 @@ import {
   toTaggedOperation,
   type Call,
   type NodeName,
+  hasTimedOut,
 } from "../history/calls.ts";
 import { type MessageCounts, type NetCounts } from "../run/network.ts";
 import { type Requests } from "../workloads/requests.ts";
@@ -207,7 +208,7 @@ export function groupErrors(calls: readonly Call[]): readonly ErrorCount[] {
       const { f, error } = group[0]?.completion ?? {};
       if (f === undefined || error === undefined) return [];
       const nodes = [...new Set(group.map(({ node }) => node))].toSorted(compareNodes);
-      const isTimeout = error === NET_TIMEOUT;
+      const isTimeout = group.every(hasTimedOut);
       return [{ f, text: formatError(error), isTimeout, count: group.length, nodes }];
     });
 }

@@ -2,7 +2,7 @@
 
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Call } from "../history/calls.ts";
-import { getItems, Keyword, toJson, type Json } from "../history/edn.ts";
+import { getItems, toJson, type Json } from "../history/edn.ts";
 
 export type FailureKind =
   /** A reply that no correct node could have given. */
@@ -59,10 +59,4 @@ export function provenAnomalies(verdict: WorkloadVerdict, key: string): string[]
 
 export function invocationTimes(calls: readonly Call[]): number[] {
   return calls.map(({ invocation }) => Math.round(invocation.timeNs / 1e6));
-}
-
-const NET_TIMEOUT = Keyword.of("net-timeout");
-
-export function hasTimedOut({ completion }: Call): boolean {
-  return completion.error === NET_TIMEOUT;
 }

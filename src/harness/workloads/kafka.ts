@@ -6,7 +6,7 @@
 
 import { isObject } from "../../node/json.ts";
 import { INTEGER, type PayloadType, RequestError } from "../run/clients.ts";
-import { type Call } from "../history/calls.ts";
+import { type Call, hasTimedOut } from "../history/calls.ts";
 import {
   type Edn,
   type EdnEntry,
@@ -29,7 +29,6 @@ import {
 } from "../run/runnable-workload.ts";
 import {
   FAILED_FINAL_READ,
-  hasTimedOut,
   provenAnomalies,
   safetyFailure,
   type Failure,
