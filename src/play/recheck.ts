@@ -11,7 +11,8 @@ import { FULL_RECOVERY_SECONDS } from "../harness/shrink/search.ts";
 import { getWorkload } from "../harness/workloads/index.ts";
 import { type RunView } from "../view/run/run.ts";
 import { MAX_TIME_LIMIT_SECONDS, type Experiment } from "./experiment.ts";
-import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";
+import { isRequestStep } from "../harness/run/faults/scenario.ts";
+import { hasAutomaticRecovery } from "./steps.ts";
 import { type OwnNode, type OwnRun } from "./own-node.ts";
 
 /** A second run that checks a doubtful verdict. */

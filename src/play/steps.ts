@@ -3,7 +3,12 @@
  * partitions.
  */
 
-import { formatStep, type Scenario, type ScenarioAction } from "../harness/run/faults/scenario.ts";
+import {
+  isRequestStep,
+  formatStep,
+  type Scenario,
+  type ScenarioAction,
+} from "../harness/run/faults/scenario.ts";
 import { isClient } from "../node/message.ts";
 import { formatLabel } from "../view/run/labels.ts";
 import { type Message } from "../view/run/messages.ts";
@@ -108,10 +113,6 @@ export function describeReply({ messages }: RunView, { atMs, node, body }: AskSt
   if (reply.body === undefined) return `${node} replied ${formatLabel(reply)}.`;
   const errorName = reply.type === "error" ? ` (${formatLabel(reply)})` : "";
   return `${node} replied ${reply.body}${errorName}`;
-}
-
-export function isRequestStep({ action }: ScenarioAction): boolean {
-  return action === "broadcast" || action === "ask";
 }
 
 /**

@@ -10,8 +10,7 @@
 
 import { formatScenario, parseScenario, ScenarioError } from "../harness/run/faults/scenario.ts";
 import { nodeNames } from "../harness/workloads/test-options.ts";
-import { isClient } from "../node/message.ts";
-import { isService } from "../node/services.ts";
+import { checkNodeNames } from "../harness/workloads/test-options.ts";
 import {
   choice,
   DEFAULT_EXPERIMENT,
@@ -39,14 +38,10 @@ const LESSON = choice(LESSONS.map(({ name }) => name));
  */
 const AT = number(0, 360_000);
 
-/** Accepts the same names as `--nodes`. Each one becomes the name of a log file. */
 const NAMES: Codec<readonly string[]> = {
   parse(text) {
     const names = text.split(",");
-    const areValid = names.every(
-      (name) => /^[\w:-][\w.:-]*$/u.test(name) && !isClient(name) && !isService(name),
-    );
-    return areValid && new Set(names).size === names.length ? names : undefined;
+    return checkNodeNames(names) === undefined ? names : undefined;
   },
   expected: "a comma-separated list of distinct node names",
 };

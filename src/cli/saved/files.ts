@@ -4,8 +4,7 @@ import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type SavedFinding } from "../../harness/fuzz/replay.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
-import { type FaultName } from "../../harness/run/faults/kinds.ts";
-import { type ScenarioAction } from "../../harness/run/faults/scenario.ts";
+import { STARTED_FAULTS } from "../../harness/run/faults/scenario.ts";
 import { completeSpec, type RunSpec } from "../../harness/spec.ts";
 import { readText, replaceText } from "../../harness/store/text-file.ts";
 import { getErrorMessage } from "../../node/errors.ts";
@@ -25,17 +24,6 @@ const SAVED_DIRECTORY = "eddy-regressions";
 /** The name of a finding's copy in the directory of its stored run. */
 const COPY_NAME = "finding.txt";
 
-const SCRIPTED_FAULTS: Partial<Record<ScenarioAction["action"], FaultName>> = {
-  cut: "partition",
-  isolate: "partition",
-  "cut-one-way": "one-way",
-  drop: "loss",
-  lose: "loss",
-  duplicate: "duplicate",
-  kill: "kill",
-  pause: "pause",
-};
-
 export interface LoadedFinding extends FindingFile, SavedFinding {}
 
 /**
@@ -44,7 +32,7 @@ export interface LoadedFinding extends FindingFile, SavedFinding {}
  */
 export function directoryFor({ challenge, workload, faults, scenario }: RunSpec): string {
   const preset = completeSpec({ challenge });
-  const scripted = scenario.flatMap(({ action }) => SCRIPTED_FAULTS[action] ?? []);
+  const scripted = scenario.flatMap(({ action }) => STARTED_FAULTS[action] ?? []);
   const added = [...faults, ...scripted].filter((fault) => !preset.faults.includes(fault));
   const name = [challenge ?? toSlug(workload), ...new Set(added.toSorted())].join("-");
   return join(SAVED_DIRECTORY, name);

@@ -3,7 +3,7 @@
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { getErrorMessage } from "../../node/errors.ts";
-import { listRuns, readRunOverview, type RunDirectory } from "../../harness/store/run-list.ts";
+import { listRuns, readRunOverview, type StoreEntry } from "../../harness/store/run-list.ts";
 import { listingHtml } from "../../view/listing-page.ts";
 import { type ListedRun, type Listing, type RunListing } from "../../view/page/listing.ts";
 import { isLoopbackName, isTrustedRequest, PAGE_HEADERS } from "../http.ts";
@@ -69,7 +69,7 @@ function listPage(store: string, requestedPage: number): RunListing {
   return { kind: "runs", store, runs, total: all.length, page, pageCount };
 }
 
-function toListedRun(store: string, { segments, startMs, hasReport }: RunDirectory): ListedRun {
+function toListedRun(store: string, { segments, startMs, hasReport }: StoreEntry): ListedRun {
   const overview = readRunOverview(join(store, ...segments));
   return {
     ...overview,

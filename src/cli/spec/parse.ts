@@ -1,7 +1,5 @@
 /** Parses and validates the command line of `eddy test`. `fuzz` and `play` accept its options too. */
 
-import { isClient } from "../../node/message.ts";
-import { isService } from "../../node/services.ts";
 import { completeSpec, type NodeSpec, type RunSpec } from "../../harness/spec.ts";
 import { readText } from "../../harness/store/text-file.ts";
 import {
@@ -9,7 +7,7 @@ import {
   MAX_SEED_ATTEMPTS,
   partitionsNetwork,
 } from "../../harness/workloads/seeds.ts";
-import { checkOptions, nodeNames } from "../../harness/workloads/test-options.ts";
+import { checkNodeNames, checkOptions, nodeNames } from "../../harness/workloads/test-options.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "../node.ts";
 import { commaList, asUsageError, UsageError } from "../option-values.ts";
 import {
@@ -191,22 +189,8 @@ function readNodes(values: OptionValues): readonly string[] | undefined {
     ...(values.get("node") ?? []),
   ];
   if (names.length === 0) return undefined;
-  for (const name of names) {
-    // The name becomes a log file name. A leading dot would hide the file or refer to a directory.
-    if (!/^[\w:-][\w.:-]*$/u.test(name)) {
-      const hint = /\s/u.test(name) ? "; separate names with commas" : "";
-      throw new UsageError(`invalid node name "${name}"${hint}`);
-    }
-    if (isClient(name)) {
-      throw new UsageError(
-        `invalid node name "${name}": names starting with c are reserved for clients`,
-      );
-    }
-    if (isService(name)) {
-      throw new UsageError(`invalid node name "${name}": it is reserved for a Maelstrom service`);
-    }
-  }
-  if (new Set(names).size < names.length) throw new UsageError("node names must be unique");
+  const problem = checkNodeNames(names);
+  if (problem !== undefined) throw new UsageError(problem);
   return names;
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { pluralize } from "../history/text.ts";
-import { type Scenario } from "../run/faults/scenario.ts";
+import { isRequestStep, type Scenario } from "../run/faults/scenario.ts";
 import { sortByTime } from "../shrink/plan.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { clientsPerNode, withNodes, type SearchSpace } from "./space.ts";
@@ -59,8 +59,8 @@ export function unusualConditions(run: RunSpec, { base }: SearchSpace): readonly
       control: { ...run, concurrency, scenario: mergeClients(run.scenario, perNode) },
     });
   }
-  const requests = run.scenario.filter(isRequest);
-  const faults = run.scenario.filter((step) => !isRequest(step));
+  const requests = run.scenario.filter(isRequestStep);
+  const faults = run.scenario.filter((step) => !isRequestStep(step));
   const isScenarioGenerated = base.scenario.length === 0;
   if (isScenarioGenerated && base.faults.length === 0 && faults.length + run.faults.length > 0) {
     // A partition is the only kind of fault that the fuzzer adds to a test that has no faults.
@@ -101,13 +101,9 @@ export function ordinaryRun({ base }: SearchSpace): RunSpec {
 
 /** Returns the same run with every scripted request sent at the time of the first one. */
 export function withSimultaneousRequests(run: RunSpec): RunSpec {
-  const atMs = run.scenario.find(isRequest)?.atMs ?? 0;
-  const steps = run.scenario.map((step) => (isRequest(step) ? { ...step, atMs } : step));
+  const atMs = run.scenario.find(isRequestStep)?.atMs ?? 0;
+  const steps = run.scenario.map((step) => (isRequestStep(step) ? { ...step, atMs } : step));
   return { ...run, scenario: sortByTime(steps) };
-}
-
-function isRequest({ action }: Scenario[number]): boolean {
-  return action === "ask" || action === "broadcast";
 }
 
 /** Merges clients, so that each node receives requests from at most `count` clients. */

@@ -6,6 +6,7 @@ import { Random } from "../run/random.ts";
 import { completeSpec, DEFAULT_SPEC, type RunSpec } from "../spec.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { DEFAULT_OPTIONS, type TestOptions } from "../workloads/test-options.ts";
+import { addedValue } from "./requests.ts";
 
 /**
  * A scripted run, in the form that the shrinker edits: options, timed client operations and timed
@@ -85,10 +86,9 @@ export function toSpec(plan: Plan, base: RunSpec = DEFAULT_SPEC): RunSpec {
  * an `ask` step.
  */
 export function toScenario({ options, operations, faults }: Plan): Scenario {
-  const { adds } = getWorkload(options.workload);
   const requests = operations.map(({ atMs, node, body, client }): Scenario[number] => {
     if (client !== undefined) return { atMs, action: "ask", node, client, body };
-    const value = adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;
+    const value = addedValue(options.workload, body);
     return typeof value === "number" || typeof value === "string"
       ? { atMs, action: "broadcast", value, node }
       : { atMs, action: "ask", node, body };

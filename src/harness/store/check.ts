@@ -17,7 +17,13 @@ import {
   type Operation,
 } from "../history/history.ts";
 import { readHistoryFile } from "./history-reader.ts";
-import { findHistory, findRun, readRunSettings, readRunMetadata } from "./run-reader.ts";
+import {
+  findHistory,
+  findRun,
+  isStillRunning,
+  readRunSettings,
+  readRunMetadata,
+} from "./run-reader.ts";
 import { checkRun, type CheckedRun, type RunMetadata } from "../verdict/checked-run.ts";
 import { findFile, UnreadableFile, type ProgressCallback } from "./text-file.ts";
 import { estimatePace } from "../run/pace.ts";
@@ -105,8 +111,9 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   };
   const logDirectory = join(dirname(historyPath), "node-logs");
   const checked = checkRun(history, run, logDirectory);
-  const isRunning = run.end === "running" && run.pid !== undefined && isAlive(run.pid);
-  const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : checked.summary;
+  const summary = isStillRunning(run)
+    ? summaryWithoutVerdict("running", STILL_RUNNING)
+    : checked.summary;
   return { ...checked, summary, path: historyPath, logDirectory };
 }
 
@@ -134,14 +141,6 @@ function locateHistory(path: string): { historyPath: string; metadata: RunMetada
  */
 function workloadDirectoryName(historyPath: string): string {
   return basename(dirname(dirname(realpathSync(historyPath))));
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
 }
 
 /**

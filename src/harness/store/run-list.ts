@@ -1,16 +1,22 @@
 /** Lists the runs in a store and their recorded verdicts, without reading any history. */
 
-import { readdirSync, statSync, type Dirent } from "node:fs";
+import { readdirSync, type Dirent } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
 import { type Validity } from "../checkers/validity.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
 import { summaryWithoutVerdict } from "../verdict/summary.ts";
 import { WORKLOAD_NAMES } from "../workloads/index.ts";
-import { readRunMetadata } from "./run-reader.ts";
+import {
+  isStillRunning,
+  LINK_NAMES,
+  readRunMetadata,
+  startTimeMs,
+  TIMESTAMP,
+} from "./run-reader.ts";
 import { UnreadableFile } from "./text-file.ts";
 
-export interface RunDirectory {
+export interface StoreEntry {
   /** The components of the directory's path, relative to the store. */
   readonly segments: readonly string[];
   readonly startMs: number;
@@ -30,7 +36,6 @@ export interface RunOverview {
 
 const RUN_FILE = /^(?:history\.edn|run\.json|jepsen\.log|journal\.jsonl|results\.edn)/u;
 const METADATA_FILE = /^(?:run\.json|jepsen\.log|results\.)/u;
-const TIMESTAMP = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)([\d.]+(?:Z|[+-]\d{4}))$/u;
 
 /** Runs are stored in `<workload>/<time>`. */
 const MAX_DEPTH = 2;
@@ -39,10 +44,10 @@ const MAX_DEPTH = 2;
  * Returns the store's runs, newest first. Symbolic links are not followed. In a copied store,
  * `latest` and `current` may be copies of a run, so they count only if there is no other run.
  */
-export function listRuns(store: string): readonly RunDirectory[] {
+export function listRuns(store: string): readonly StoreEntry[] {
   const runs = findRuns(store, []).toSorted((a, b) => b.startMs - a.startMs);
   const originals = runs.filter(
-    ({ segments }) => !segments.includes("latest") && !segments.includes("current"),
+    ({ segments }) => !segments.some((name) => LINK_NAMES.includes(name)),
   );
   return originals.length > 0 ? originals : runs;
 }
@@ -64,7 +69,7 @@ export function readRunOverview(directory: string): RunOverview {
   }
 }
 
-function findRuns(store: string, segments: readonly string[]): readonly RunDirectory[] {
+function findRuns(store: string, segments: readonly string[]): readonly StoreEntry[] {
   const directory = join(store, ...segments);
   const entries = readEntries(directory);
   const hasFile = (matches: (name: string) => boolean): boolean =>
@@ -92,13 +97,6 @@ function readEntries(directory: string): readonly Dirent[] {
   }
 }
 
-/** Falls back to the modification time if the directory was renamed. */
-function startTimeMs(directory: string): number {
-  const name = basename(directory);
-  const timeMs = TIMESTAMP.test(name) && Date.parse(name.replace(TIMESTAMP, "$1-$2-$3T$4:$5:$6"));
-  return timeMs || (statSync(directory, { throwIfNoEntry: false })?.mtimeMs ?? 0);
-}
-
 function workloadFromPath(directory: string): string | undefined {
   const parent = basename(dirname(directory));
   // Maelstrom has workloads that eddy lacks, so any name counts if the layout is the standard one.
@@ -107,20 +105,12 @@ function workloadFromPath(directory: string): string | undefined {
 }
 
 function statusOf(run: RunMetadata): Pick<RunOverview, "status" | "problem"> {
-  const { end, pid, reason, recorded } = run;
-  if (end === "running" && pid !== undefined && isAlive(pid)) return { status: "running" };
+  const { end, reason, recorded } = run;
+  if (isStillRunning(run)) return { status: "running" };
   if (end !== "complete") {
     const { validity, text } = summaryWithoutVerdict(end);
     return { status: validity, problem: reason ?? text };
   }
   if (recorded !== undefined) return { status: recorded, problem: reason };
   return { status: "none", problem: "The run has no results.edn with a verdict." };
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
 }

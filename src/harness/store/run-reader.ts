@@ -21,7 +21,7 @@ const RUN_FILES = "{history.edn,run.json,jepsen.log,journal.jsonl}*";
  * The names of the symbolic links to the newest run. If the store directory has been copied, the
  * links may be missing, or may have been replaced by copies of a run that is no longer the newest.
  */
-const LINK_NAMES: readonly string[] = ["latest", "current"];
+export const LINK_NAMES: readonly string[] = ["latest", "current"];
 
 /**
  * An availability goal that no run can meet. results.edn records that a run missed its goal, but
@@ -53,17 +53,23 @@ function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
-/**
- * Returns a run's start time, parsed from a directory name such as `20261121T103755.768Z` or
- * `20261121T103755.768-0000`. Falls back to the modification time if the directory was renamed.
- */
-function startTimeMs(directory: string): number {
+/** The name of a run's directory, such as `20261121T103755.768Z` or `20261121T103755.768-0000`. */
+export const TIMESTAMP: RegExp = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)([\d.]+(?:Z|[+-]\d{4}))$/u;
+
+/** Falls back to the modification time if the directory was renamed. */
+export function startTimeMs(directory: string): number {
   const name = basename(directory);
-  const timestamp = name.replace(
-    /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)([\d.]+(?:Z|[+-]\d{4}))$/u,
-    "$1-$2-$3T$4:$5:$6",
-  );
-  return timestamp === name ? statSync(directory).mtimeMs : Date.parse(timestamp);
+  const timeMs = TIMESTAMP.test(name) && Date.parse(name.replace(TIMESTAMP, "$1-$2-$3T$4:$5:$6"));
+  return timeMs || (statSync(directory, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+}
+
+/** True if the run has not ended, and the harness that started it is still alive. */
+export function isStillRunning({ end, pid }: RunMetadata): boolean {
+  try {
+    return end === "running" && pid !== undefined && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the path of the run's history file. Throws a HistoryError if there is no such file. */

@@ -1,5 +1,7 @@
 /** The options of a test, with their defaults and validation. */
 
+import { isClient } from "../../node/message.ts";
+import { isService } from "../../node/services.ts";
 import { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "../run/faults/groups.ts";
 import { formatStep, parseScenario, ScenarioError } from "../run/faults/scenario.ts";
 import { type RunOptions } from "../run/options.ts";
@@ -8,6 +10,19 @@ import { getWorkload, type WorkloadName } from "./index.ts";
 /** The node names for `--node-count`: n0, n1, … */
 export function nodeNames(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `n${index}`);
+}
+
+/** Returns the reason why these cannot be the names of a cluster's nodes, if there is one. */
+export function checkNodeNames(names: readonly string[]): string | undefined {
+  for (const name of names) {
+    const invalid = `invalid node name "${name}"`;
+    if (/\s/u.test(name)) return `${invalid}; separate names with commas`;
+    // The name becomes a log file name. A leading dot would hide the file or refer to a directory.
+    if (!/^[\w:-][\w.:-]*$/u.test(name)) return invalid;
+    if (isClient(name)) return `${invalid}: names starting with c are reserved for clients`;
+    if (isService(name)) return `${invalid}: it is reserved for a Maelstrom service`;
+  }
+  return new Set(names).size < names.length ? "node names must be unique" : undefined;
 }
 
 export interface TestOptions extends RunOptions {

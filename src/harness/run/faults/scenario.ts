@@ -84,9 +84,29 @@ export const ASK = "ask";
  */
 export type ScenarioValue = number | string;
 
-/** False for a request, and for an action that can only end a fault. */
+/** The kind of fault that each action starts. Requests and actions that end a fault start none. */
+export const STARTED_FAULTS = {
+  cut: "partition",
+  isolate: "partition",
+  "cut-one-way": "one-way",
+  drop: "loss",
+  lose: "loss",
+  duplicate: "duplicate",
+  kill: "kill",
+  pause: "pause",
+  heal: undefined,
+  restart: undefined,
+  resume: undefined,
+  broadcast: undefined,
+  ask: undefined,
+} as const;
+
 export function startsFault({ action }: ScenarioAction): boolean {
-  return !["broadcast", "ask", "heal", "restart", "resume"].includes(action);
+  return STARTED_FAULTS[action] !== undefined;
+}
+
+export function isRequestStep({ action }: ScenarioAction): boolean {
+  return action === "broadcast" || action === "ask";
 }
 
 /** Thrown for an invalid scenario. The message identifies the step and the problem. */
