@@ -4,11 +4,11 @@
  */
 
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { WorkloadError } from "../harness/custom/user-code.ts";
 import { fuzz, type FuzzObserver, type FuzzResult } from "../harness/fuzz/fuzz.ts";
 import { reproductionOf } from "../harness/fuzz/reproduce.ts";
 import { openPool } from "../harness/pool/pool.ts";
+import { reportPath } from "../harness/store/run-reader.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
@@ -78,7 +78,7 @@ export const fuzzCommand: Command = async (args) => {
       const json = { ...toJson(report), finding: finding ?? null };
       printOut(JSON.stringify({ ...json, replays: replays.map(replayToJson) }));
     }
-    if (output.opensReport && path !== undefined) openInBrowser(join(path, "report.html"));
+    if (output.opensReport && path !== undefined) openInBrowser(reportPath(path));
     return fuzzExitCode(report);
   } catch (error) {
     return reportFailure("fuzz", error);

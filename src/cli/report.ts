@@ -1,31 +1,21 @@
 /** `eddy report DIR`: renders a recorded run as an HTML report or as SVG plots. */
 
-import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type CheckedRun } from "../harness/verdict/checked-run.ts";
-import { NO_OBSERVATIONS, toRunRecord } from "../harness/verdict/run-record.ts";
-import { getErrorMessage } from "../node/errors.ts";
 import { checkFile } from "../harness/store/check.ts";
+import { reportPath } from "../harness/store/run-reader.ts";
 import { writeHistory } from "../harness/store/run-writer.ts";
-import { findFile, readUtf8, replaceText } from "../harness/store/text-file.ts";
+import { replaceText } from "../harness/store/text-file.ts";
 import { type WorkloadName } from "../harness/workloads/index.ts";
-import {
-  truncateJournal,
-  countSendAndRecvEvents,
-  readJournal,
-  type Journal,
-} from "../view/run/journal.ts";
-import { makeRunView, type RunView } from "../view/run/run.ts";
-import { reportHtml, type ReportData } from "../view/report-page.ts";
-import { latencySvg } from "../view/pictures/latency.ts";
-import { messagesSvg } from "../view/pictures/messages.ts";
+import { loadReportData, toRunView, writePlots } from "../view/report-files.ts";
+import { reportHtml } from "../view/report-page.ts";
+import { findValue } from "../view/run/carried-values.ts";
+import { type RunView } from "../view/run/run.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { ExitCode } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
 import { WORKLOAD_FILE_HELP, workloadNameOrFile } from "./spec/workload.ts";
 import { printErr, openInBrowser, printOut } from "./terminal.ts";
 import { number, asUsageError, anyString, UsageError, type Parser } from "./option-values.ts";
-import { findValue } from "../view/run/carried-values.ts";
 
 interface ReportSettings {
   workload?: WorkloadName;
@@ -140,17 +130,31 @@ async function report(settings: ReportSettings, positionals: readonly string[]):
     printOut(path);
     return ExitCode.valid;
   }
-  const data = loadReportData(runDir, directory, check);
+  const data = loadReportData(runDir, directory, check, printErr);
   if (isSvg) {
-    writePlots(toRun(data), output ?? runDir, settings).forEach(printOut);
+    plot(toRunView(data), output ?? runDir, settings);
     return ExitCode.valid;
   }
   const isFile = check.path === directory;
-  const path = output ?? (isFile ? `${directory}.report.html` : join(runDir, "report.html"));
+  const path = output ?? (isFile ? `${directory}.report.html` : reportPath(runDir));
   replaceText(path, reportHtml(data));
   printOut(path);
   if (opensBrowser) openInBrowser(path);
   return ExitCode.valid;
+}
+
+function plot(
+  run: RunView,
+  directory: string,
+  { fromMs, toMs, value: input }: ReportSettings,
+): void {
+  const value = input === undefined ? undefined : findValue(run, input);
+  if (input !== undefined && value === undefined) {
+    throw new UsageError(`--value: no message or read in this run contains ${input}`);
+  }
+  const name = input?.replaceAll(/[^\w.\p{L}\p{M}\p{N}\p{So}-]+/gu, "_").slice(0, 50);
+  const suffix = name === undefined ? "" : `-${name}`;
+  writePlots(run, directory, { fromMs, toMs, value, suffix }).forEach(printOut);
 }
 
 function rejectConflicts(settings: ReportSettings): void {
@@ -167,108 +171,4 @@ function rejectConflicts(settings: ReportSettings): void {
   if (from !== undefined && to !== undefined && to < from) {
     throw new UsageError(`--to ${to / 1000} is before --from ${from / 1000}`);
   }
-}
-
-/** Builds the run's record, with `name` as its title. Also loads the journal, if there is one. */
-function loadReportData(directory: string, name: string, checked: CheckedRun): ReportData {
-  return { record: toRunRecord(name, checked), journal: loadJournal(directory, checked.run) };
-}
-
-/** Loads the journal. To detect damage, compares its event count with the run's message counts. */
-function loadJournal(
-  directory: string,
-  { judgedWith: { net } }: CheckedRun["run"],
-): Journal | undefined {
-  const path = findFile(directory, "journal.jsonl");
-  if (path === undefined) return undefined;
-  try {
-    const bytes = readUtf8(path);
-    const logPath = findFile(directory, "logs.jsonl");
-    const logs = logPath === undefined ? undefined : readUtf8(logPath);
-    const eventCount = countSendAndRecvEvents(bytes);
-    const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - eventCount;
-    // A journal that reached its size limit also lacks events, but is not damaged. Such a journal
-    // ends with a "truncated" line, which already gives the number of omitted events.
-    const tail = new TextDecoder().decode(bytes.subarray(-100));
-    if (omittedLines <= 0 || tail.includes('\n{"event":"truncated"'))
-      return { bytes, logs, omittedLines: 0 };
-    printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
-    return eventCount === 0 ? undefined : { bytes, logs, omittedLines };
-  } catch (error) {
-    printErr(`Cannot draw the message diagram: ${getErrorMessage(error)}`);
-    return undefined;
-  }
-}
-
-/**
- * How much of the journal is parsed for messages.svg. The diagram shows only the first 10,000
- * events, which take about 200 bytes each, so the rest of a long journal is not needed.
- */
-const JOURNAL_PREFIX_BYTES = 4_000_000;
-
-/** Forcing garbage collection is not worth the time if the process uses less memory than this. */
-const GC_THRESHOLD_BYTES = 150e6;
-
-/**
- * Forces garbage collection if memory use is high. Call this function between phases such as
- * checking and reporting, so that one phase's garbage does not add to the next phase's peak memory.
- */
-export function freeMemory(): void {
-  if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
-}
-
-/** Writes report.html and both plots into a run directory. Returns the report's path. */
-export function writeReportAndPlots(directory: string, run: CheckedRun): string {
-  freeMemory();
-  const data = loadReportData(directory, directory, run);
-  const reportPath = join(directory, "report.html");
-  replaceText(reportPath, reportHtml(data));
-  freeMemory();
-  const prefix = data.journal && truncateJournal(data.journal, JOURNAL_PREFIX_BYTES);
-  // Leave out the data on what each read returned. It is large, and the plots do not use it.
-  const record = { ...data.record, observations: NO_OBSERVATIONS };
-  writePlots(toRun({ record, journal: prefix }), directory);
-  return reportPath;
-}
-
-function toRun({ record, journal }: ReportData): RunView {
-  if (journal === undefined) return makeRunView(record);
-  const { logs, bytes, omittedLines } = journal;
-  const decoder = new TextDecoder();
-  return makeRunView(
-    record,
-    readJournal(`${decoder.decode(logs)}\n${decoder.decode(bytes)}`, omittedLines),
-  );
-}
-
-/**
- * Writes both plots, creating the directory if needed. Returns one line per plot, with the plot's
- * path or the reason for skipping the plot. Throws a UsageError if the value given with `--value`
- * does not occur in the run.
- */
-function writePlots(
-  run: RunView,
-  directory: string,
-  { fromMs, toMs, value: input }: ReportSettings = {},
-): readonly string[] {
-  const value = input === undefined ? undefined : findValue(run, input);
-  if (input !== undefined && value === undefined) {
-    throw new UsageError(`--value: no message or read in this run contains ${input}`);
-  }
-  const name = input?.replaceAll(/[^\w.\p{L}\p{M}\p{N}\p{So}-]+/gu, "_").slice(0, 50);
-  const suffix = name === undefined ? "" : `-${name}`;
-  mkdirSync(directory, { recursive: true });
-  const write = (file: string, content: string): string => {
-    const path = join(directory, file);
-    replaceText(path, content);
-    return path;
-  };
-  return [
-    run.hasJournal
-      ? write(`messages${suffix}.svg`, messagesSvg(run, { fromMs, toMs, value }))
-      : "skipped messages.svg: it needs journal.jsonl, which only eddy test writes",
-    run.record.values.texts.length > 0
-      ? write("latency.svg", latencySvg(run))
-      : "skipped latency.svg: no values were broadcast",
-  ];
 }

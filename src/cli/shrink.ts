@@ -11,6 +11,7 @@ import { failuresIn } from "../harness/shrink/failure.ts";
 import { shrink, type FailedRun, type NotShrunk, type Shrunk } from "../harness/shrink/shrink.ts";
 import { withClock, type RunSpec } from "../harness/spec.ts";
 import { checkFile } from "../harness/store/check.ts";
+import { reportPath } from "../harness/store/run-reader.ts";
 import { HISTORY_FORMATS, type HistoryFormat } from "../harness/store/run-writer.ts";
 import { makeCommand, reportFailure, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
@@ -192,7 +193,7 @@ function printFollowUps({ trial, needsRealTime }: Shrunk, kept: Kept, originalCw
   if (savedPath !== undefined) printOut(`Saved:     ${show(savedPath)}`);
   printOut(`Reproduce: ${cdPrefix}${reproduce}`);
   if (runPath !== undefined) {
-    printOut(`Report:    ${show(join(runPath, "report.html"))}`);
+    printOut(`Report:    ${show(reportPath(runPath))}`);
     printOut(`Diagram:   ${show(join(runPath, "messages.svg"))}`);
   }
   // The playground does not accept a workload file.

@@ -1,6 +1,5 @@
 /** Presents the finding of a search or a replay as text and as JSON. */
 
-import { join } from "node:path";
 import { type Conclusion } from "../../harness/fuzz/conclude.ts";
 import { countOperations } from "../../harness/fuzz/coverage.ts";
 import { type ReplayConclusion } from "../../harness/fuzz/replay.ts";
@@ -9,6 +8,7 @@ import { type SearchSpace } from "../../harness/fuzz/space.ts";
 import { formatList, toSentence } from "../../harness/history/text.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { REPLAY_TEXTS } from "../../harness/shrink/shrink.ts";
+import { reportPath } from "../../harness/store/run-reader.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
 import { explainStartup } from "./startup.ts";
@@ -28,7 +28,7 @@ export function printFinding(
   out.print(out.paint(tone, wrap(headline(conclusion))));
   for (const paragraph of explain(conclusion, context)) out.print(`\n${wrap(paragraph)}`);
   out.print("");
-  if (path !== undefined) out.print(`Report: ${join(path, "report.html")}`);
+  if (path !== undefined) out.print(`Report: ${reportPath(path)}`);
 }
 
 const SLOW_TITLE = "slow convergence";

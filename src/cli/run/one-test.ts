@@ -9,12 +9,12 @@ import { makeProgress } from "./progress.ts";
 import { formatResults } from "../../harness/store/results.ts";
 import { historySizeWarnings } from "../../harness/store/run-writer.ts";
 import { summaryWithoutVerdict } from "../../harness/verdict/summary.ts";
+import { nthSeed } from "../../harness/workloads/seeds.ts";
 import { reportFailure } from "../command.ts";
-import { freeMemory } from "../report.ts";
+import { freeMemory } from "../../view/report-files.ts";
 import { resultExitCode, RunDirectory } from "./store.ts";
 import { canRedraw, printErr, openInBrowser, redraw, stderr, stdout } from "../terminal.ts";
 import { NODE_EXITED } from "../text.ts";
-import { nthTest } from "../spec/parse.ts";
 import {
   printFooter,
   printIncidents,
@@ -34,7 +34,7 @@ export async function runNthTest(
   signal: AbortSignal,
 ): Promise<number> {
   const { store, flags, isJson } = command.output;
-  const spec = nthTest(command, index);
+  const spec = { ...command.spec, seed: nthSeed(command.spec, index, command.choosesSeeds) };
   const args = testCommandArgs({ spec }, store, flags);
   const test: Test = { ...command, spec, index, args, out: isJson ? stderr : stdout };
   test.out.print(`Seed ${spec.seed}`);

@@ -9,6 +9,7 @@ import { type Outcome } from "../../harness/run/outcome.ts";
 import { failuresIn } from "../../harness/shrink/failure.ts";
 import { completeSpec, type RunSpec } from "../../harness/spec.ts";
 import { type Results } from "../../harness/store/results.ts";
+import { reportPath } from "../../harness/store/run-reader.ts";
 import { formatWarningHeading } from "../../harness/verdict/summary.ts";
 import { ExitCode } from "../exit.ts";
 import { formatCommandLine } from "../self.ts";
@@ -67,7 +68,7 @@ export function printVerdict({ output, out }: Test, path: string, result: RunRes
   out.print(formatSummary(summary, out.paint));
   out.print(`\nResults: ${path}`);
   if (summary.validity === false || summary.caveats.length > 0) {
-    out.print(`Report:  ${join(path, "report.html")}`);
+    out.print(`Report:  ${reportPath(path)}`);
   }
   if (failuresIn(result).length === 0) return;
   const { directory } = output.store;

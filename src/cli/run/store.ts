@@ -11,11 +11,12 @@ import { formatResults, type Results } from "../../harness/store/results.ts";
 import { Store } from "../../harness/store/run-writer.ts";
 import { type StoredRun } from "../../harness/verdict/checked-run.ts";
 import { ExitCode, exitCodeFor } from "../exit.ts";
-import { writeReportAndPlots } from "../report.ts";
+import { writeReportAndPlots } from "../../view/report-files.ts";
 import { formatCommandLine } from "../self.ts";
 import { writeJepsenLog } from "./maelstrom-output.ts";
 import { testCommandArgs } from "../spec/repeat.ts";
 import { type StoreOptions } from "../spec/settings.ts";
+import { printErr } from "../terminal.ts";
 
 /** A `Store` that also records the command line of its run. */
 export class RunDirectory extends Store {
@@ -35,7 +36,7 @@ export class RunDirectory extends Store {
   /** Writes report.html and the plots, and returns the report's path. */
   writeReport(result: RunResult): string {
     const run = this.#describe(result.run, resultExitCode(result));
-    return writeReportAndPlots(this.path, { ...result, run });
+    return writeReportAndPlots(this.path, { ...result, run }, printErr);
   }
 
   /** Writes the final run.json and jepsen.log. */

@@ -1,9 +1,9 @@
 /** `eddy test --replay`: replays saved findings. */
 
-import { join } from "node:path";
 import { replayFinding, type Replay } from "../../harness/fuzz/replay.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { openPool } from "../../harness/pool/pool.ts";
+import { reportPath } from "../../harness/store/run-reader.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding, trialToStore } from "../fuzz/finding.ts";
@@ -119,7 +119,7 @@ function report(out: Stream, replay: Replay, saved: LoadedFinding, command: Test
   const context = { space: { base: saved.base, challenge: saved.base.challenge } };
   printFinding(out, conclusion, context, runPath);
   out.print(`Reproduce: ${kept.reproduce}\n`);
-  if (opensReport && runPath !== undefined) openInBrowser(join(runPath, "report.html"));
+  if (opensReport && runPath !== undefined) openInBrowser(reportPath(runPath));
   const finding = { ...findingToJson(conclusion, context, runPath), ...keptToJson(kept) };
   return { ...result, runPath, json: { ...replayToJson(replay), finding } };
 }

@@ -2,11 +2,7 @@
 
 import { completeSpec, type NodeSpec, type RunSpec } from "../../harness/spec.ts";
 import { readText } from "../../harness/store/text-file.ts";
-import {
-  findPartitioningSeed,
-  MAX_SEED_ATTEMPTS,
-  partitionsNetwork,
-} from "../../harness/workloads/seeds.ts";
+import { findPartitioningSeed, partitionsNetwork } from "../../harness/workloads/seeds.ts";
 import { checkNodeNames, checkOptions, nodeNames } from "../../harness/workloads/test-options.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "../node.ts";
 import { commaList, asUsageError, UsageError } from "../option-values.ts";
@@ -165,14 +161,6 @@ function ensurePartition(command: TestCommand, isSeedGiven: boolean): TestComman
   if (partitionsNetwork(spec)) return command;
   const note = `seed ${spec.seed} does not partition the network; --seed ${seed} does`;
   return { ...command, notes: [...notes, note] };
-}
-
-/** Returns the test at position `index` of the command's `--test-count` tests, counting from 1. */
-export function nthTest({ spec, choosesSeeds }: TestCommand, index: number): RunSpec {
-  if (!choosesSeeds || index === 1) return { ...spec, seed: spec.seed + index - 1 };
-  // Each test searches its own range of seeds, so that no two tests end up with the same seed.
-  const seed = spec.seed + (index - 1) * MAX_SEED_ATTEMPTS;
-  return { ...spec, seed: findPartitioningSeed({ ...spec, seed }) ?? seed };
 }
 
 /** Returns the node names, or undefined if no option specifies them. */

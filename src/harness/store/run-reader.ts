@@ -49,6 +49,10 @@ export function findRun(path: string): string | undefined {
   return newest ?? (link === undefined ? path : findRun(link));
 }
 
+export function reportPath(runDirectory: string): string {
+  return join(runDirectory, "report.html");
+}
+
 function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }

@@ -36,3 +36,14 @@ export function findPartitioningSeed(options: TestOptions): number | undefined {
   }
   return undefined;
 }
+
+/**
+ * Returns the seed of test number `index` in a series that starts with `first`, counting from 1.
+ * The seeds are consecutive, unless each has to partition the network.
+ */
+export function nthSeed(first: TestOptions, index: number, mustPartition: boolean): number {
+  if (!mustPartition || index === 1) return first.seed + index - 1;
+  // Each test searches its own range of seeds, so that no two tests end up with the same seed.
+  const seed = first.seed + (index - 1) * MAX_SEED_ATTEMPTS;
+  return findPartitioningSeed({ ...first, seed }) ?? seed;
+}

@@ -1,10 +1,14 @@
 import { expect, test } from "bun:test";
-import { nthTest, parseTestArgs } from "../../../src/cli/spec/parse.ts";
+import { parseTestArgs } from "../../../src/cli/spec/parse.ts";
 import { Node } from "../../../src/node/node.ts";
 import { extractFaults } from "../../../src/harness/run/faults/fault-records.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
-import { findPartitioningSeed, partitionsNetwork } from "../../../src/harness/workloads/seeds.ts";
+import {
+  findPartitioningSeed,
+  partitionsNetwork,
+  nthSeed,
+} from "../../../src/harness/workloads/seeds.ts";
 import { type TestOptions } from "../../../src/harness/workloads/test-options.ts";
 
 /** Runs the nemesis without any load, and returns the total duration of the partitions. */
@@ -33,14 +37,17 @@ test("predicts which seeds of challenge 6b partition the network", async () => {
 
 test("without --seed, each run of a challenge gets a different seed that partitions the network", () => {
   const first = parseTestArgs(["--challenge", "6b", "--test-count", "30"])!;
-  const specs = Array.from({ length: 30 }, (_, index) => nthTest(first, index + 1));
+  const specs = Array.from({ length: 30 }, (_, index) => ({
+    ...first.spec,
+    seed: nthSeed(first.spec, index + 1, first.choosesSeeds),
+  }));
   expect(specs.filter((spec) => !partitionsNetwork(spec))).toEqual([]);
   expect(new Set(specs.map(({ seed }) => seed)).size).toBe(30);
 });
 
 test("an explicit --seed is kept, but the user is told if that seed causes no partition", () => {
   const command = parseTestArgs(["--challenge", "6b", "--seed", "2"])!;
-  expect([1, 2].map((index) => nthTest(command, index).seed)).toEqual([2, 3]);
+  expect([1, 2].map((index) => nthSeed(command.spec, index, command.choosesSeeds))).toEqual([2, 3]);
   const better = findPartitioningSeed(command.spec);
   expect(command.notes).toEqual([`seed 2 does not partition the network; --seed ${better} does`]);
   expect(parseTestArgs(["--challenge", "6b", "--seed", `${better}`])!.notes).toEqual([]);
