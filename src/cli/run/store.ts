@@ -8,7 +8,7 @@ import { replay } from "../../harness/run/recording.ts";
 import { type RunSpec } from "../../harness/spec.ts";
 import { LogFiles } from "../../harness/store/log-files.ts";
 import { formatResults, type Results } from "../../harness/store/results.ts";
-import { Store } from "../../harness/store/run-writer.ts";
+import { RunWriter } from "../../harness/store/run-writer.ts";
 import { type StoredRun } from "../../harness/verdict/checked-run.ts";
 import { ExitCode, exitCodeFor } from "../exit.ts";
 import { writeReportAndPlots } from "../../view/report-files.ts";
@@ -18,8 +18,8 @@ import { testCommandArgs } from "../spec/repeat.ts";
 import { type StoreOptions } from "../spec/settings.ts";
 import { printErr } from "../terminal.ts";
 
-/** A `Store` that also records the command line of its run. */
-export class RunDirectory extends Store {
+/** A `RunWriter` that also records the command line of its run. */
+export class RunDirectory extends RunWriter {
   readonly #args: readonly string[];
   readonly #options: StoreOptions;
 

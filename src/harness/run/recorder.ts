@@ -8,7 +8,7 @@ import { type Clock } from "./time.ts";
 /** A history entry before it is given an index and a timestamp. */
 export type Entry = Omit<Operation, "index" | "timeNs">;
 
-export class Recorder {
+export class HistoryRecorder {
   readonly operations: Operation[] = [];
   /** The clock time at which the history starts. Timestamps are relative to it. */
   originMs = 0;

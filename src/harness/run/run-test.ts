@@ -25,7 +25,7 @@ import { makeStormDetector, STORM_MESSAGES } from "./storm.ts";
 import { printable } from "../history/text.ts";
 import { type RunnableWorkload } from "./runnable-workload.ts";
 import { type Phase, type RunObserver } from "./observer.ts";
-import { Recorder } from "./recorder.ts";
+import { HistoryRecorder } from "./recorder.ts";
 
 export interface Environment {
   readonly clock: Clock;
@@ -57,7 +57,7 @@ export async function runTest(
   const { adds, readKey, hasTopology = false } = workload;
   const stop = Promise.withResolvers<Exclude<Outcome["end"], "complete">>();
   const incidents = new Incidents(clock, options.isFaithful, stop.resolve);
-  const history = new Recorder(clock, adds, observer);
+  const history = new HistoryRecorder(clock, adds, observer);
   const network = new Network(clock, options, observer.network, delays);
   const clients = new Clients({ clock, network, incidents });
   const detectStorm = makeStormDetector(clock, stormMessages, () => {

@@ -26,7 +26,7 @@ export const HISTORY_FORMATS = ["full", "compact", "none"] as const;
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 
 /** The output directory of one run. */
-export class Store {
+export class RunWriter {
   readonly path: string;
   /** Writes the history and the journal. Call `close` when the run has ended. */
   readonly observer: RunObserver;

@@ -8,7 +8,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { type Operation } from "../../../src/harness/history/history.ts";
-import { Store } from "../../../src/harness/store/run-writer.ts";
+import { RunWriter } from "../../../src/harness/store/run-writer.ts";
 import { TextFile } from "../../../src/harness/store/text-file.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { RUN } from "./runs.ts";
@@ -22,8 +22,8 @@ function read(file: string): string {
 }
 
 test("each run gets its own directory, and the `latest` symlinks point to the newest run", () => {
-  const first = new Store(`${root}/store`, "broadcast", STARTED, "full");
-  const second = new Store(`${root}/store`, "broadcast", STARTED, "full");
+  const first = new RunWriter(`${root}/store`, "broadcast", STARTED, "full");
+  const second = new RunWriter(`${root}/store`, "broadcast", STARTED, "full");
   first.close();
   second.close();
   expect(first.path).toBe(`${root}/store/broadcast/20261121T103755.768Z`);
@@ -34,7 +34,7 @@ test("each run gets its own directory, and the `latest` symlinks point to the ne
 
 test("if `latest` is a directory instead of a symlink, the store keeps the directory and warns", () => {
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
-  const store = new Store(`${root}/store`, "broadcast", STARTED, "full");
+  const store = new RunWriter(`${root}/store`, "broadcast", STARTED, "full");
   store.close();
   expect(store.warnings).toEqual([
     expect.stringMatching(/\/store\/latest to this run: it is a directory, perhaps a copy/u),
@@ -45,7 +45,7 @@ test("if `latest` is a directory instead of a symlink, the store keeps the direc
 });
 
 test("the history is written as EDN and as text", () => {
-  const store = new Store(root, "broadcast", STARTED, "full");
+  const store = new RunWriter(root, "broadcast", STARTED, "full");
   const operations: Operation[] = [
     { index: 0, timeNs: 7, type: "invoke", process: 0, f: "read", value: null },
     { index: 1, timeNs: 9, type: "ok", process: 0, f: "read", value: [1, 2] },
@@ -60,7 +60,7 @@ test("the history is written as EDN and as text", () => {
 });
 
 test("results are written as EDN and as JSON", () => {
-  const store = new Store(root, "broadcast", STARTED, "full");
+  const store = new RunWriter(root, "broadcast", STARTED, "full");
   store.close();
   store.writeResults({ edn: "{:ok-fraction 1.0}", line: "", json: { "ok-fraction": 1 } });
   expect(read("latest/results.edn")).toBe("{:ok-fraction 1.0}\n");
@@ -87,7 +87,7 @@ test("TextFile writes on flush and when its buffer fills up", () => {
 });
 
 test.skipIf(!existsSync("/dev/full"))("a full disk leaves the previous run.json intact", () => {
-  const store = new Store(root, "broadcast", STARTED, "full");
+  const store = new RunWriter(root, "broadcast", STARTED, "full");
   store.close();
   store.writeRun({ ...RUN, end: "running" });
   symlinkSync("/dev/full", `${store.path}/run.json.next`);
