@@ -55,3 +55,29 @@ test("no file imports from a higher layer", () => {
   expect(inSource.length).toBeGreaterThan(1000);
   expect(inSource.filter(({ from, to }) => layerOf(to) > layerOf(from))).toEqual([]);
 });
+
+/** The harness's machinery. Code outside the harness may import only the modules listed here. */
+const INTERFACES: Readonly<Record<string, readonly string[]>> = {
+  "harness/checkers/": ["checker.ts", "validity.ts", "txn/models.ts"],
+  "harness/clusters/": [
+    "backend.ts",
+    "in-process/backend.ts",
+    "in-process/cluster.ts",
+    "in-process/library/program.ts",
+    "in-process/library/scripts.ts",
+    "process/failures.ts",
+    "process/watchdog.ts",
+  ],
+  "harness/pool/": ["pool.ts", "worker.ts"],
+  "harness/shrink/": ["shrink.ts", "failure.ts", "search.ts"],
+};
+
+test("the harness's machinery is used only through its interfaces", () => {
+  const leaks = IMPORTS.filter(({ from }) => !from.startsWith("harness/")).filter(({ to }) =>
+    Object.entries(INTERFACES).some(
+      ([directory, modules]) =>
+        to.startsWith(directory) && !modules.includes(to.slice(directory.length)),
+    ),
+  );
+  expect(leaks).toEqual([]);
+});
