@@ -17,7 +17,7 @@
  *     --repeats N     runs each printed command N times
  *     --virtual       lets eddy use virtual time instead of forcing real time
  *     --seeds LIST    fuzzes each node once per seed, and prints its median search time
- *     --search-only   stops each search before shrinking, and repeats nothing
+ *     --search-only   stops each search at its first confirmed finding, without shrinking
  *     --verbose       prints the explanation of each finding
  *
  * Exits with 1 if the fuzzer misses a bug, or reports one in a correct node.

@@ -1,11 +1,14 @@
 /**
- * Runs the search of `eddy fuzz` with the same arguments, but stops before shrinking. Prints the
- * part of the JSON that benchmark.ts needs.
+ * Runs the search of `eddy fuzz` with the same arguments, but stops at the first confirmed
+ * finding. That includes slow convergence, after which eddy would search on. Prints the part of the
+ * JSON that benchmark.ts needs.
  */
 
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { Search } from "../../../src/harness/fuzz/search.ts";
 import { openPool } from "../../../src/harness/pool/pool.ts";
+
+const POLL_INTERVAL_MS = 100;
 
 async function search(args: readonly string[]): Promise<void> {
   const command = parseFuzzArgs(args);
@@ -14,7 +17,11 @@ async function search(args: readonly string[]): Promise<void> {
   await using pool = await openPool(space.base, { isRealTime, jobs });
   const startMs = performance.now();
   const searching = new Search(command, pool);
-  await searching.run(new AbortController().signal);
+  const found = new AbortController();
+  const timer = setInterval(() => {
+    if (searching.finding?.status === "slow") found.abort();
+  }, POLL_INTERVAL_MS);
+  await searching.run(found.signal).finally(() => clearInterval(timer));
   const { coverage, finding } = searching.result();
   const json = {
     fuzz: { "run-count": coverage.runCount, "search-ms": performance.now() - startMs },
