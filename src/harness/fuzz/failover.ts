@@ -36,8 +36,9 @@ const CLIENTS_PER_NODE = 16;
 /** The choices for a run's mean round. An election must fit in a round, and timeouts vary widely. */
 const ROUNDS_MS = [500, 1000, 1000, 1000, 2000, 5000] as const;
 
+/** Runs are otherwise short, because a long failing run is slow to confirm and hard to shrink. */
 const MIN_ROUND_COUNT = 4;
-const MIN_DURATION_MS = 10_000;
+const MIN_DURATION_MS = 6000;
 
 /** High enough for messages to be in flight at a cut, and low enough for elections to succeed. */
 const LATENCIES_MS = [5, 10, 20, 30] as const;
