@@ -6,6 +6,7 @@
  * equals the original, so repeated reduction terminates.
  */
 
+import { type Call } from "../history/calls.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { asArray } from "../workloads/requests.ts";
 import {
@@ -19,11 +20,12 @@ import {
   SETTLE_MS,
   withSteps,
 } from "./edits.ts";
-import { type Failure } from "../workloads/failure.ts";
+import { invocationTimes, type Failure } from "../workloads/failure.ts";
 import { lastStepMs, toScenario, withOptions, type Plan } from "./plan.ts";
 import { requestKeys, roleOf } from "./requests.ts";
 
-export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
+/** `failure` and `calls` come from a run of the plan. */
+export type Reduction = (plan: Plan, failure: Failure, calls: readonly Call[]) => Iterable<Plan>;
 
 /**
  * All reductions, in the order in which they are tried. Testing a candidate means running it, so
@@ -32,6 +34,7 @@ export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 export const REDUCTIONS: readonly Reduction[] = [
   trimToAnomaly,
   shortenRun,
+  removeRejected,
   removeNodes,
   removeFaults,
   removeKeys,
@@ -61,6 +64,11 @@ function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
     for (let size = 4; size < prefix.length; size *= 2) {
       yield withSteps(plan, { operations: prefix.slice(-size) });
     }
+    const faults = plan.faults.filter(({ atMs }) => atMs <= lastMs);
+    const timeLimitSeconds = Math.floor(lastMs / 1000) + 1;
+    if (faults.length < plan.faults.length && timeLimitSeconds < plan.options.timeLimitSeconds) {
+      yield withOptions({ ...plan, operations: prefix, faults }, { timeLimitSeconds });
+    }
     yield withSteps(plan, { operations: prefix });
   }
   // Shift by whole seconds. Most timer intervals divide evenly into a second, so the steps stay in
@@ -78,6 +86,20 @@ function* shortenRun(plan: Plan): Generator<Plan> {
   )) {
     yield withOptions(plan, { timeLimitSeconds });
   }
+}
+
+/**
+ * Removes the operations that a node rejected before it could have heard from another node. They
+ * rarely affect the rest of the run, even if its timing is too delicate to survive any other change.
+ */
+function* removeRejected(plan: Plan, _: Failure, calls: readonly Call[]): Generator<Plan> {
+  const isRejected = ({ type, invocation, completion }: Call): boolean =>
+    type === "fail" && (completion.timeNs - invocation.timeNs) / 1e6 < plan.options.latencyMs / 2;
+  const select = (list: readonly Call[]) =>
+    new Set(operationsInvokedAt(plan, invocationTimes(list)));
+  const others = calls.filter((call) => !isRejected(call));
+  const removed = select(calls.filter(isRejected)).difference(select(others));
+  yield withSteps(plan, { operations: plan.operations.filter((step) => !removed.has(step)) });
 }
 
 function* removeNodes(plan: Plan): Generator<Plan> {

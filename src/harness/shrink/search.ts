@@ -9,6 +9,7 @@
 
 import { toArgs } from "../args.ts";
 import { hasPassed, type RunResult } from "../execute.ts";
+import { pairCalls } from "../history/calls.ts";
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { hasFinalPhase, toSpec, withOptions, type Plan } from "./plan.ts";
@@ -264,19 +265,20 @@ class Search<Run extends RunResult> {
    * been tried, so they come last.
    */
   *#candidates(
-    { plan, failure }: FailedAttempt<Run>,
+    { plan, failure, run }: FailedAttempt<Run>,
     firstIndex: number,
     seedCount: number,
     reductionIndexes: Map<Plan, number>,
   ): Generator<Plan> {
     const current = planKey(plan);
+    const calls = pairCalls(run.history, run.spec.nodes, run.spec.concurrency);
     const rank = (index: number): number =>
       index > 0 && index < firstIndex ? index + REDUCTIONS.length : index;
     const entries = [...REDUCTIONS.entries()].toSorted(([a], [b]) => rank(a) - rank(b));
     for (let round = 0; round < seedCount; round++) {
       const seed = round === 0 ? plan.options.seed : ++this.#lastSeed;
       for (const [index, reduce] of entries) {
-        for (const reduced of reduce(plan, failure)) {
+        for (const reduced of reduce(plan, failure, calls)) {
           if (planKey(reduced) === current) continue;
           const candidate = withOptions(reduced, { seed });
           reductionIndexes.set(candidate, index);

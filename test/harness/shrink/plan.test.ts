@@ -3,7 +3,7 @@
  * replay the run and reduce it.
  */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { makeNode as makeCounter } from "../../../src/examples/counter-gossip.ts";
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLists } from "../../../src/examples/lists.ts";
@@ -12,8 +12,9 @@ import { toArgs } from "../../../src/harness/args.ts";
 import { writeEdn } from "../../../src/harness/history/edn.ts";
 import { type Operation } from "../../../src/harness/history/history.ts";
 import { extractFaults } from "../../../src/harness/run/faults/fault-records.ts";
-import { lastStepMs, toSpec } from "../../../src/harness/shrink/plan.ts";
+import { lastStepMs, toSpec, type Plan } from "../../../src/harness/shrink/plan.ts";
 import { planFromHistory } from "../../../src/harness/shrink/recorded-plan.ts";
+import { pairCalls, type Call } from "../../../src/harness/history/calls.ts";
 import { REDUCTIONS } from "../../../src/harness/shrink/reductions.ts";
 import { excerpts, guesses } from "../../../src/harness/shrink/starting-points.ts";
 import { checkHistory } from "../../../src/harness/verdict/verdict.ts";
@@ -98,10 +99,40 @@ test("all of the shrinker's starting plans and reduced plans have acceptable tes
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const plan = planFromHistory(history, FAULTY);
   const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;
-  const reduced = REDUCTIONS.flatMap((reduce) => [...reduce(plan, failure)]);
+  const reduced = REDUCTIONS.flatMap((reduce) => [...reduce(plan, failure, pairCalls(history))]);
   for (const candidate of [...guesses(plan), ...excerpts(plan, [failure]), ...reduced]) {
     checkOptions(toSpec(candidate));
     expect(lastStepMs(candidate)).toBeLessThanOrEqual(candidate.options.timeLimitSeconds * 1000);
     expect(candidate.options.timeLimitSeconds).toBeLessThanOrEqual(FAULTY.timeLimitSeconds);
   }
+});
+
+const times = (steps: readonly { atMs: number }[]) => steps.map(({ atMs }) => atMs);
+const entry = (ms: number) => ({ timeNs: ms * 1e6 }) as Call["invocation"];
+
+describe("a long plan is reduced in one step", () => {
+  const body = { type: "write", key: 0, value: 1 };
+  const plan: Plan = {
+    options: { ...completeOptions({ workload: "lin-kv" }), latencyMs: 10, timeLimitSeconds: 9 },
+    operations: [100, 200, 300, 400, 500, 8000].map((atMs) => ({ atMs, node: "n0", body })),
+    faults: [250, 3000, 6000].map((atMs) => ({ atMs, action: "isolate", nodes: ["n0"] })),
+  };
+  const failure = { kind: "safety", title: "", text: "", invokedMs: [100, 500] } as const;
+  const reduce = (calls: readonly Call[]) =>
+    REDUCTIONS.flatMap((reduction) => [...reduction(plan, failure, calls)]).map((reduced) => {
+      return [times(reduced.operations), times(reduced.faults), reduced.options.timeLimitSeconds];
+    });
+
+  test("to the steps up to its anomaly", () => {
+    expect(reduce([])).toContainEqual([[100, 200, 300, 400, 500], [250], 1]);
+  });
+
+  test("to the operations that were not rejected at once", () => {
+    const calls = plan.operations.map(({ atMs }): Call => {
+      const completion = entry(atMs + (atMs === 300 ? 20 : 1));
+      const type = [200, 300, 400].includes(atMs) ? "fail" : "ok";
+      return { process: 0, node: "n0", type, invocation: entry(atMs), completion };
+    });
+    expect(reduce(calls)).toContainEqual([[100, 300, 500, 8000], [250, 3000, 6000], 9]);
+  });
 });
