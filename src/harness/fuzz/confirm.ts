@@ -4,7 +4,7 @@
  */
 
 import { type Pool, type Trial, type TrialOptions } from "../pool/pool.ts";
-import { isSameFailure } from "../shrink/failure.ts";
+import { failuresIn, isSameFailure } from "../shrink/failure.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { type RunSpec } from "../spec.ts";
 import { type FuzzOptions } from "./space.ts";
@@ -98,17 +98,24 @@ export async function confirm(
   const copies = isRealTime && !dependsOnSpeed(failure) ? copyCount(spec, context) : 1;
   // The pool executes exclusive runs one at a time if they may share files.
   const isSerial = trial.mayHaveSharedFiles === true;
+  const longRun = withLongRecovery(spec, !isRealTime);
+  // A long run that ends early, or fails in another way, does not show that the nodes converge.
+  let hasConverged = false;
+  const rerunOnce = async (variant: RunSpec, isExclusive: boolean, signal = context.signal) => {
+    const rerunTrial = await context.pool.run(variant, signal, { isRealTime, isExclusive });
+    if (rerunTrial === undefined) return undefined;
+    hasConverged ||= variant === longRun && isFlawless(rerunTrial);
+    return hasFailure(rerunTrial, failure, context);
+  };
   /** Runs the copies, and returns the fraction of them that show the failure. */
   const rerun = async (variant: RunSpec, isExclusive: boolean, signal = context.signal) => {
-    const attempt = () =>
-      showsFailure(variant, failure, { ...context, signal }, { isRealTime, isExclusive });
+    const attempt = () => rerunOnce(variant, isExclusive, signal);
     if (isSerial && isExclusive) return untilFailure(copies, attempt);
     const results = await Promise.all(Array.from({ length: copies }, attempt));
     return results.filter(Boolean).length / copies;
   };
   const unconfirmed = classifyUnrepeated(suspect);
   const needsLongRecovery = mayRecover(failure, spec) && !suspect.hadLongRecovery;
-  const longRun = withLongRecovery(spec, !isRealTime);
 
   if (shouldScreenFirst && (await rerun(needsLongRecovery ? longRun : spec, false)) === 0)
     return unconfirmed;
@@ -120,7 +127,7 @@ export async function confirm(
   let usualRate: number;
   if (isSerial) {
     // There may be time for only one of the two reruns, so start with the one that can confirm.
-    if (await showsFailure(longRun, failure, context, { isRealTime, isExclusive: true })) {
+    if (await rerunOnce(longRun, true)) {
       return { ...suspect, status: "confirmed", isReliable: true };
     }
     usualRate = await rerun(spec, true);
@@ -140,8 +147,12 @@ export async function confirm(
   // The final reads lacked a write with the usual recovery period, but not with the long one. That
   // may be luck if the failure is a rare race. So report slow convergence only if most of the
   // copies with the usual period failed.
-  if (usualRate <= 0.5 || context.signal.aborted) return "inconclusive";
+  if (usualRate <= 0.5 || !hasConverged) return "inconclusive";
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };
+}
+
+function isFlawless(trial: Trial): boolean {
+  return trial.verdict?.unreadNodes.length === 0 && failuresIn(trial).length === 0;
 }
 
 /** Makes up to `count` attempts, until one fails. Returns the fraction of them that failed. */
@@ -217,10 +228,13 @@ function copyCount({ nodes }: RunSpec, { options }: RerunContext): number {
 export async function showsFailure(
   spec: RunSpec,
   failure: Failure,
-  { options, pool, signal }: RerunContext,
+  context: RerunContext,
   trialOptions: TrialOptions = {},
 ): Promise<boolean | undefined> {
-  const trial = await pool.run(spec, signal, trialOptions);
-  if (trial === undefined) return undefined;
+  const trial = await context.pool.run(spec, context.signal, trialOptions);
+  return trial && hasFailure(trial, failure, context);
+}
+
+function hasFailure(trial: Trial, failure: Failure, { options }: RerunContext): boolean {
   return suspectsIn(trial, options.space.base).some((other) => isSameFailure(failure, other));
 }

@@ -127,3 +127,30 @@ test.each([
     expect(runCountFor({ clock }, failure, { rerunCount: 8, failedCount })).toBe(count);
   },
 );
+
+/** Counts an add only after `delayMs`, and stops answering reads after `hangsAfterMs`. */
+function lateCounter(delayMs: number, hangsAfterMs: number): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    node.on("add", (request) => node.reply(request, { type: "add_ok" }));
+    node.on("read", (request) => {
+      if (host.now() > hangsAfterMs) return;
+      node.reply(request, { type: "read_ok", value: host.now() > delayMs ? 1 : 0 });
+    });
+    return node;
+  };
+}
+
+test("convergence is called slow only if a longer run did converge", async () => {
+  const judgeWith = (node: NodeFactory) =>
+    judge(
+      ADD,
+      inProcessPool(() => node),
+      NEVER_ABORTED,
+    );
+  expect((await judgeWith(lateCounter(30_000, Infinity))).finding?.status).toBe("slow");
+  expect(await judgeWith(lateCounter(Infinity, 60_000))).toMatchObject({
+    finding: undefined,
+    undecided: { failure: { kind: "missing" } },
+  });
+});
