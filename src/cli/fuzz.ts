@@ -133,7 +133,7 @@ async function search(
 /** Saves and stores the finding, if there is one. */
 function keep(
   { conclusion, replays }: FuzzResult,
-  { test, space, output, savesFindings }: FuzzCommand,
+  { test, space, output, savesFindings, jobs }: FuzzCommand,
   saved: readonly LoadedFinding[],
 ): Kept | undefined {
   if (conclusion === undefined) return undefined;
@@ -145,6 +145,7 @@ function keep(
   return keepFinding(finding, trialToStore(conclusion), {
     test: test.spec,
     store: output.store,
+    jobs,
     directory: savesFindings ? directoryFor(test.spec) : undefined,
     onError: (error) => reportFailure("fuzz", error),
   });

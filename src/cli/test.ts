@@ -7,11 +7,12 @@ import { CHALLENGES } from "../harness/verdict/challenge.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { LIBRARY } from "./library.ts";
+import { UsageError } from "./option-values.ts";
 import { formatOptions } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { buildTestCommand, readUserCommandLine } from "./spec/parse.ts";
 import { rejectUnservedWorkload } from "./spec/examples.ts";
-import { COMMON_OPTIONS, REPLAY_OPTION, SECTIONS } from "./spec/options.ts";
+import { COMMON_OPTIONS, REPLAY_OPTIONS, SECTIONS } from "./spec/options.ts";
 import { runNthTest } from "./run/one-test.ts";
 import { formatTable } from "./text.ts";
 
@@ -40,7 +41,7 @@ network, checks the history, prints the verdict and saves the results in store/.
 Nodes run as processes in real time. With --virtual, they run deterministically
 in virtual time instead.
 
-${formatOptions([...COMMON_OPTIONS, REPLAY_OPTION])}
+${formatOptions([...COMMON_OPTIONS, ...REPLAY_OPTIONS])}
 
 ${SECTIONS.map(([title, options]) => `${title}:\n${formatOptions(options)}\n`).join("\n")}
 --challenge presets (explicit options override them):
@@ -56,7 +57,7 @@ exit codes: 0 valid, 1 invalid, 2 unknown,
 /** Runs `--test-count` tests in sequence, stopping at the first that does not pass. */
 export const testCommand: Command = async (args) => {
   try {
-    const line = readUserCommandLine("test", args, [REPLAY_OPTION]);
+    const line = readUserCommandLine("test", args, REPLAY_OPTIONS);
     if (line === undefined) {
       printOut(HELP);
       return ExitCode.valid;
@@ -65,6 +66,7 @@ export const testCommand: Command = async (args) => {
     if (replayPath !== undefined) {
       return await (await import("./saved/replay.ts")).replayCommand(replayPath, line);
     }
+    if (line.values.has("jobs")) throw new UsageError("--jobs requires --replay");
     const command = buildTestCommand(line);
     rejectUnservedWorkload(command.spec);
     const backend = await openBackend(command.spec, { library: LIBRARY, onWarning: note });

@@ -36,7 +36,9 @@ test("saves a finding, and replays it before each later search", async () => {
   const { finding } = await fuzzCounter("lost-update", 30);
   const { saved } = finding;
   expect(saved).toMatch(/^eddy-regressions\/4\/lost-update-[\da-f]{6}\.txt$/u);
-  expect(finding.reproduce).toEndWith(` test --replay ${saved} --bin ${COUNTER} -- lost-update`);
+  expect(finding.reproduce).toEndWith(
+    ` test --replay ${saved} --jobs 1 --bin ${COUNTER} -- lost-update`,
+  );
   const text = readFileSync(join(directory, saved), "utf8");
   expect(readFileSync(join(directory, finding.store, "finding.txt"), "utf8")).toBe(text);
 

@@ -12,6 +12,8 @@ export interface KeepOptions {
   /** The user's test, which supplies the node. */
   readonly test: RunSpec;
   readonly store: StoreOptions;
+  /** The value of `--jobs`. A node that needed it for the search needs it for the replay too. */
+  readonly jobs?: number | undefined;
   /** Where to save the finding. Undefined with `--no-save`. */
   readonly directory: string | undefined;
   /** Called if a file cannot be written. The finding must be reported all the same. */
@@ -30,7 +32,7 @@ export interface Kept {
 export function keepFinding(
   finding: FindingFile & { readonly path?: string },
   trial: Trial,
-  { test, store, directory, onError }: KeepOptions,
+  { test, store, jobs, directory, onError }: KeepOptions,
 ): Kept {
   const attempt = <Result>(write: () => Result): Result | undefined => {
     try {
@@ -47,7 +49,9 @@ export function keepFinding(
   const stored = attempt(() => storeFinding(finding, trial, store));
   const path = savedPath ?? stored?.copyPath;
   const reproduce =
-    path === undefined ? formatTestCommand(finding, store) : formatReplayCommand(path, test, store);
+    path === undefined
+      ? formatTestCommand(finding, store)
+      : formatReplayCommand(path, test, store, jobs);
   return { savedPath, runPath: stored?.runPath, reproduce };
 }
 

@@ -7,7 +7,7 @@ import { reportPath } from "../../harness/store/run-reader.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding, trialToStore } from "../fuzz/finding.ts";
-import { UsageError } from "../option-values.ts";
+import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
 import { CLOSING_LINES } from "../run/maelstrom-output.ts";
 import { rejectUnservedWorkload } from "../spec/examples.ts";
@@ -40,6 +40,10 @@ const IGNORED_OPTIONS = ["edn", "verbose", "log-stderr", "log-net-send", "log-ne
 /** The exit code of several replays is the first of these that any of them has. */
 const EXIT_CODES = [ExitCode.failed, ExitCode.invalid, ExitCode.unknown];
 
+interface ReplayCommand extends TestCommand {
+  readonly jobs: number | undefined;
+}
+
 interface Reported {
   readonly exitCode: number;
   readonly runCount: number;
@@ -54,7 +58,9 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
   if (conflict !== undefined) {
     throw new UsageError(`--${conflict} cannot be used with --replay; the file describes the run`);
   }
-  const command = buildTestCommand(line);
+  const jobsInput = values.get("jobs")?.at(-1);
+  const jobs = jobsInput === undefined ? undefined : integer(1)("jobs", jobsInput);
+  const command = { ...buildTestCommand(line), jobs };
   const findings = selectFindings(path, command, values);
   const ignored = IGNORED_OPTIONS.filter((name) => values.has(name));
   for (const text of command.notes) note(text);
@@ -70,10 +76,13 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
     await using pool = await openPool(finding.spec, {
       isVirtualOnly: values.has("virtual"),
       isRealTime: finding.spec.clock === "real" && !values.has("virtual"),
+      jobs,
       onFallback: note,
       onWarning: note,
     });
-    const replay = await replayFinding(finding, pool, signal, runCount).finally(() => redraw(""));
+    const replay = await replayFinding(finding, pool, signal, { ...runCount, jobs }).finally(() =>
+      redraw(""),
+    );
     reports.push(report(out, replay, finding, command));
   }
   return printSummary(out, path, command, reports, signal.reason);
@@ -97,7 +106,12 @@ function selectFindings(
 }
 
 /** Prints the result of a replay, and stores its run if it failed. */
-function report(out: Stream, replay: Replay, saved: LoadedFinding, command: TestCommand): Reported {
+function report(
+  out: Stream,
+  replay: Replay,
+  saved: LoadedFinding,
+  command: ReplayCommand,
+): Reported {
   const { conclusion, undecided, clocks } = replay;
   const { store, opensReport } = command.output;
   const result = { exitCode: replayExitCode(replay), runCount: clocks.length };
@@ -112,6 +126,7 @@ function report(out: Stream, replay: Replay, saved: LoadedFinding, command: Test
   const kept = keepFinding(saved, trialToStore(conclusion), {
     test: command.spec,
     store,
+    jobs: command.jobs,
     directory: undefined,
     onError: (error) => reportFailure("test", error),
   });
@@ -128,7 +143,7 @@ function report(out: Stream, replay: Replay, saved: LoadedFinding, command: Test
 function printSummary(
   out: Stream,
   path: string,
-  { spec, output }: TestCommand,
+  { spec, output, jobs }: ReplayCommand,
   reports: readonly Reported[],
   signalExitCode: number | undefined,
 ): number {
@@ -147,7 +162,7 @@ function printSummary(
       "exit-code": exitCode,
       "test-count": reports.reduce((sum, { runCount }) => sum + runCount, 0),
       store: reports.findLast(({ runPath }) => runPath !== undefined)?.runPath ?? null,
-      repeat: formatReplayCommand(path, spec, output.store),
+      repeat: formatReplayCommand(path, spec, output.store, jobs),
     };
     const replays = reports.map(({ json }) => json);
     printOut(JSON.stringify({ "valid?": toValidity(exitCode), run, replays }));

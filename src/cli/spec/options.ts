@@ -117,12 +117,15 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   }),
 ];
 
-/** Only `eddy test` has this option. */
-export const REPLAY_OPTION: Option<Draft> = defineOption(
-  "--replay FILE|DIR",
-  "replay findings that eddy fuzz or eddy shrink saved, and judge them as eddy fuzz does. Each " +
-    "file describes its run, so specify only the node. --test-count sets the number of runs",
-);
+/** `eddy fuzz` and `eddy play` take every other option of `eddy test`. */
+export const REPLAY_OPTIONS: readonly Option<Draft>[] = [
+  defineOption(
+    "--replay FILE|DIR",
+    "replay findings that eddy fuzz or eddy shrink saved, and judge them as eddy fuzz does. Each " +
+      "file describes its run, so specify only the node. --test-count sets the number of runs",
+  ),
+  defineOption("--jobs N", "with --replay, the maximum number of concurrent runs"),
+];
 
 export const NO_SAVE_HELP = "do not save the finding in eddy-regressions/";
 

@@ -14,7 +14,7 @@ import {
   type Option,
   type OptionValues,
 } from "../options.ts";
-import { boundedCount, MAX_SEED, OPTIONS, OUTPUT, REPLAY_OPTION } from "./options.ts";
+import { boundedCount, MAX_SEED, OPTIONS, OUTPUT, REPLAY_OPTIONS } from "./options.ts";
 import { DEFAULT_OUTPUT, DEFAULT_STORE, type Draft, type TestCommand } from "./settings.ts";
 import { moveStrayWords } from "./stray-words.ts";
 import { isWorkloadPath, workloadNameOrFile } from "./workload.ts";
@@ -33,7 +33,7 @@ export interface CommandLine {
  * undefined for `--help`. Throws a UsageError on invalid arguments.
  */
 export function parseTestArgs(args: readonly string[], workload?: string): TestCommand | undefined {
-  const line = readCommandLine("test", args, [REPLAY_OPTION]);
+  const line = readCommandLine("test", args, REPLAY_OPTIONS);
   return line && buildTestCommand(withWorkload(line, workload));
 }
 

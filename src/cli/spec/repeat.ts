@@ -23,10 +23,21 @@ export function formatTestCommand(test: Test, store: StoreOptions): string {
 }
 
 /** The command takes from `test` only what a saved finding leaves out, and `--virtual`. */
-export function formatReplayCommand(path: string, test: RunSpec, store: StoreOptions): string {
+export function formatReplayCommand(
+  path: string,
+  test: RunSpec,
+  store: StoreOptions,
+  jobs: number | undefined,
+): string {
   const { node, workloadFile, clock, initTimeoutSeconds } = test;
   const nodeArgs = toArgs({ ...DEFAULT_SPEC, node, workloadFile, clock, initTimeoutSeconds }, []);
-  return formatCommandLine(["test", ...option("--replay", path), ...storeArgs(store), ...nodeArgs]);
+  return formatCommandLine([
+    "test",
+    ...option("--replay", path),
+    ...option("--jobs", jobs),
+    ...storeArgs(store),
+    ...nodeArgs,
+  ]);
 }
 
 function storeArgs({ directory, historyFormat }: StoreOptions): readonly string[] {

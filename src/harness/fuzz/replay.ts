@@ -15,7 +15,12 @@ import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { isUnchecked } from "./coverage.ts";
 import { type Reproduction } from "./reproduce.ts";
 import { makeSearchSpace, type FuzzOptions } from "./space.ts";
-import { failedAtStartup, suspectsIn, withLongRecovery } from "./suspects.ts";
+import {
+  failedAtStartup,
+  mayBeDueToSharedFiles,
+  suspectsIn,
+  withLongRecovery,
+} from "./suspects.ts";
 
 type SearchOptions = Pick<FuzzOptions, "jobs" | "skipsStartupFailures">;
 
@@ -42,7 +47,22 @@ export async function judge(
   spec: RunSpec,
   pool: Pool,
   signal: AbortSignal,
-  { base = spec, failure: expected, runCount = 1, jobs, skipsStartupFailures }: ReplayOptions = {},
+  options: ReplayOptions = {},
+): Promise<Judgement> {
+  const judgement = await judgeRuns(spec, pool, signal, options, false);
+  const { finding, undecided } = judgement;
+  if (finding !== undefined || undecided === undefined || signal.aborted) return judgement;
+  // The runs may have failed only because they overlapped, so start again, one run at a time.
+  const mayHaveClashed = mayBeDueToSharedFiles(undecided.trial, undecided.failure);
+  return mayHaveClashed ? judgeRuns(spec, pool, signal, options, true) : judgement;
+}
+
+async function judgeRuns(
+  spec: RunSpec,
+  pool: Pool,
+  signal: AbortSignal,
+  { base = spec, failure: expected, runCount = 1, jobs, skipsStartupFailures }: ReplayOptions,
+  isExclusive: boolean,
 ): Promise<Judgement> {
   const isRealTime = usesRealTime(spec, pool);
   const found = new AbortController();
@@ -55,7 +75,9 @@ export async function judge(
   const seeds = seedsFrom(spec.seed, runCount).map((seed, index) =>
     isRealTime && index % 2 === 0 ? spec.seed : seed,
   );
-  const runs = seeds.map((seed) => pool.run({ ...spec, seed }, context.signal, { isRealTime }));
+  const runs = seeds.map((seed) =>
+    pool.run({ ...spec, seed }, context.signal, { isRealTime, isExclusive }),
+  );
   const settled = Promise.allSettled(runs);
   const clocks: ClockKind[] = [];
   let finding: Finding | undefined;
@@ -81,6 +103,7 @@ export async function judge(
       }
       if (confirmation === "false-alarm" && !signal.aborted) dismissedCount++;
       else undecided ??= suspect;
+      if (mayBeDueToSharedFiles(trial, failure)) break;
     }
   } finally {
     found.abort();

@@ -6,6 +6,7 @@ import { hasPassed } from "../../../src/harness/execute.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
 import { judge } from "../../../src/harness/fuzz/replay.ts";
 import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
+import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
@@ -152,5 +153,21 @@ test("convergence is called slow only if a longer run did converge", async () =>
   expect(await judgeWith(lateCounter(Infinity, 60_000))).toMatchObject({
     finding: undefined,
     undecided: { failure: { kind: "missing" } },
+  });
+});
+
+test("runs that may have shared files are repeated one at a time", async () => {
+  const inner = inProcessPool(({ isExclusive }) => (isExclusive ? CORRECT : INFLATED));
+  const pool: Pool = {
+    ...inner,
+    async run(spec, signal, options) {
+      const trial = await inner.run(spec, signal, options);
+      return trial && { ...trial, mayHaveSharedFiles: options?.isExclusive !== true };
+    },
+  };
+  expect(await judge(ADD, pool, NEVER_ABORTED, { runCount: 3 })).toMatchObject({
+    finding: undefined,
+    undecided: undefined,
+    isComplete: true,
   });
 });
