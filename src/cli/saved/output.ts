@@ -1,12 +1,15 @@
 /** Presents the replay of a saved finding as text, as JSON and as an exit code. */
 
-import { type Replay } from "../../harness/fuzz/replay.ts";
+import { isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { ExitCode } from "../exit.ts";
 
-export function replayExitCode({ finding, undecided, isComplete }: Replay): number {
+export function replayExitCode(replay: Replay): number {
+  const { finding, undecided, isComplete } = replay;
   if (finding === undefined) {
-    return isComplete && undecided === undefined ? ExitCode.valid : ExitCode.unknown;
+    return isComplete && undecided === undefined && !isVacuous(replay)
+      ? ExitCode.valid
+      : ExitCode.unknown;
   }
   if (finding.status === "slow") return ExitCode.unknown;
   return finding.failure.kind === "crash" ? ExitCode.failed : ExitCode.invalid;
@@ -29,10 +32,13 @@ export function describeReplay(replay: Replay): string {
   return `Replayed ${saved.path}: ${describeResult(replay)} (${details.filter(Boolean).join("; ")})`;
 }
 
-function describeResult({ finding, undecided, isComplete }: Replay): string {
+function describeResult(replay: Replay): string {
+  const { finding, undecided, wasServed, isComplete } = replay;
   if (finding !== undefined) return finding.status === "slow" ? "slow convergence" : "failed";
   if (undecided !== undefined) return `unconfirmed ${undecided.failure.title}`;
-  return isComplete ? "passed" : "unfinished";
+  if (!isComplete) return "unfinished";
+  if (isVacuous(replay)) return "inconclusive, because no request succeeded";
+  return wasServed ? "passed" : "passed, although no request succeeded";
 }
 
 export function replayToJson(replay: Replay): object {

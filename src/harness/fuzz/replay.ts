@@ -3,8 +3,13 @@
  * suit a small run: they reject one in which no cas succeeds, and pass one in which a node hangs.
  */
 
+import { ErrorCode } from "../../node/errors.ts";
+import { getItems, Keyword } from "../history/edn.ts";
+import { type Operation } from "../history/history.ts";
 import { toSentence } from "../history/text.ts";
 import { type Pool } from "../pool/pool.ts";
+import { findErrorCode } from "../run/clients.ts";
+import { startsFault } from "../run/faults/scenario.ts";
 import { isSameFailure } from "../shrink/failure.ts";
 import { seedsFrom } from "../shrink/search.ts";
 import { explainTrial } from "../shrink/shrink.ts";
@@ -35,6 +40,8 @@ export interface Judgement {
   readonly dismissedCount: number;
   /** The clock of each run that finished. */
   readonly clocks: readonly ClockKind[];
+  /** False if no node served a request in any run, in which case a wrong result could not show. */
+  readonly wasServed: boolean;
   /** False if there is no finding, but a run was aborted, skipped or too hard to check. */
   readonly isComplete: boolean;
 }
@@ -84,6 +91,7 @@ async function judgeRuns(
   let undecided: Suspect | undefined;
   let dismissedCount = 0;
   let checkedCount = 0;
+  let wasServed = false;
   try {
     // Suspects are confirmed one at a time, so that their reruns cannot overload each other.
     for (const run of runs) {
@@ -92,6 +100,7 @@ async function judgeRuns(
       if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
       if (!isUnchecked(trial)) checkedCount++;
+      wasServed ||= trial.history.some(isServed);
       const suspects = suspectsIn(trial, base);
       const failure = suspects.find((other) => isExpected(other, expected)) ?? suspects[0];
       if (failure === undefined) continue;
@@ -110,7 +119,14 @@ async function judgeRuns(
     await settled;
   }
   const isComplete = finding !== undefined || (checkedCount === runCount && !signal.aborted);
-  return { finding, undecided, dismissedCount, clocks, isComplete };
+  return { finding, undecided, dismissedCount, clocks, wasServed, isComplete };
+}
+
+/** True for a success, and for an error that is about the data, such as a failed precondition. */
+function isServed({ type, error = null }: Operation): boolean {
+  const [name] = getItems(error) ?? [];
+  const code = name instanceof Keyword ? findErrorCode(name.name) : undefined;
+  return type === "ok" || (typeof code === "number" && code >= ErrorCode.keyDoesNotExist);
 }
 
 function usesRealTime({ clock }: RunSpec, pool: Pool): boolean {
@@ -170,4 +186,13 @@ export async function replayFinding(
     paragraphs: explained?.paragraphs ?? [toSentence(failure.text, spec.nodes)],
   };
   return { ...judgement, saved, conclusion };
+}
+
+/**
+ * True if the replay tested nothing: the saved failure is about the data, but no request was served.
+ * A correct node may refuse every request during a fault, so a run with faults is never vacuous.
+ */
+export function isVacuous({ saved: { spec, failure }, wasServed }: Replay): boolean {
+  const hasFaults = spec.faults.length > 0 || spec.scenario.some(startsFault);
+  return !wasServed && !hasFaults && (failure.kind === "safety" || failure.kind === "missing");
 }

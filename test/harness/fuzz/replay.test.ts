@@ -4,7 +4,7 @@ import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { hasPassed } from "../../../src/harness/execute.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
-import { judge } from "../../../src/harness/fuzz/replay.ts";
+import { isVacuous, judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
 import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
 import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
@@ -170,4 +170,16 @@ test("runs that may have shared files are repeated one at a time", async () => {
     undecided: undefined,
     isComplete: true,
   });
+});
+
+test.each([
+  ["is unavailable", ErrorCode.temporarilyUnavailable, "", true],
+  ["is unavailable during a fault", ErrorCode.temporarilyUnavailable, "0s isolate n0; ", false],
+  ["rightly rejects the request", ErrorCode.keyDoesNotExist, "", false],
+])("a replay of a wrong result on a node that %s", async (_, code, fault, isExpected) => {
+  const spec = scripted("lin-kv", `${fault}0s ask n0 {"type":"cas","key":0,"from":1,"to":2}`);
+  const failure = { kind: "safety", type: "nonlinearizable", title: "" } as const;
+  const pool = inProcessPool(() => answering({ cas: { type: "error", code } }));
+  const saved = { spec, base: spec, failure, runCount: 1, path: "" };
+  expect(isVacuous(await replayFinding(saved, pool, NEVER_ABORTED))).toBe(isExpected);
 });
