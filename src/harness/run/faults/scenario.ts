@@ -203,7 +203,7 @@ const RULES: readonly Rule[] = [
     }),
   },
   {
-    pattern: String.raw`ask (${NAME}) (\{.*\})`,
+    pattern: String.raw`ask (${NAME}) (\{[^]*\})`,
     example: 'ask n1 {"type":"read"}',
     parse: ([node = "", body = ""], nodes) => ({
       action: "ask",
@@ -212,7 +212,7 @@ const RULES: readonly Rule[] = [
     }),
   },
   {
-    pattern: String.raw`ask (${NAME}) as (${NAME}) (\{.*\})`,
+    pattern: String.raw`ask (${NAME}) as (${NAME}) (\{[^]*\})`,
     example: 'ask n1 as alice {"type":"read"} (in a session)',
     parse: ([node = "", client = "", body = ""], nodes) => ({
       action: "ask",

@@ -213,3 +213,8 @@ test("any scenario round-trips through formatScenario and parseScenario", () => 
     }),
   );
 });
+
+test("a request may contain the line separators that JSON leaves unescaped", () => {
+  const steps = [{ atMs: 0, action: "ask", node: "n0", body: { type: "a\u2028\u2029" } }] as const;
+  expect(parseScenario(formatScenario(steps), ["n0"])).toEqual(steps);
+});
