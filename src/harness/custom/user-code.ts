@@ -1,5 +1,8 @@
 /** Calls the code in a workload file, and reports whatever goes wrong there as the file's mistake. */
 
+import { Console } from "node:console";
+import { writeSync } from "node:fs";
+import { Writable } from "node:stream";
 import { getErrorMessage } from "../../node/errors.ts";
 import { outsideProcess } from "../clusters/in-process/library/virtual-process.ts";
 import { excerpt, printable } from "../history/text.ts";
@@ -27,6 +30,19 @@ const SLICE_MS = 50;
 
 const MAX_PROBLEM_LENGTH = 600;
 
+const STDERR_CONSOLE = new Console(
+  new Writable({
+    write(chunk: Buffer, _encoding, done) {
+      writeSync(2, chunk);
+      done();
+    },
+  }),
+);
+
+function refuseExit(): never {
+  throw new Error("it called process.exit");
+}
+
 export class UserCode {
   readonly #path: string;
   readonly #timeLimits: TimeLimits;
@@ -51,7 +67,17 @@ export class UserCode {
         outcome = { error };
       }
     };
-    outsideProcess(() => void engine.runInTime(attempt, limitMs))();
+    // The workload must not end eddy's process, or write to its stdout.
+    // oxlint-disable-next-line typescript/unbound-method
+    const original = { console, exit: process.exit };
+    Reflect.set(globalThis, "console", STDERR_CONSOLE);
+    process.exit = refuseExit;
+    try {
+      outsideProcess(() => void engine.runInTime(attempt, limitMs))();
+    } finally {
+      globalThis.console = original.console;
+      process.exit = original.exit;
+    }
     if (outcome !== undefined && "result" in outcome) return outcome.result;
     const timeout = `it did not finish within ${limitMs / 1000} s, so it may be in an infinite loop`;
     throw this.#toError(place, outcome === undefined ? timeout : outcome.error);

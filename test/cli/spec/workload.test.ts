@@ -116,3 +116,10 @@ test.each([
   expect(exitCode).toBe(64);
   expect(stderr).toContain(message);
 });
+
+test("what a workload prints goes to stderr, so it cannot corrupt --json", async () => {
+  write("queue.ts", `${QUEUE}console.log("LOADED");`);
+  const { stdout, stderr } = await eddy(`${FAILING_TEST} --json`);
+  expect(JSON.parse(stdout)).toMatchObject({ "valid?": false });
+  expect(stderr).toContain("LOADED");
+});

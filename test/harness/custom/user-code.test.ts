@@ -39,6 +39,7 @@ function withStep(body: string, more = ""): string {
 
 test.each([
   [`${GENERATE}\ncheck() { ) }`, ":3, while loading: "],
+  ["check() {}, generate() { process.exit(0); }", ":2, in generate: it called process.exit"],
   ["generate: missing", ":2, while loading: missing is not defined"],
   ["check() {}", ", while loading: generate must be a function, but is undefined"],
   [GENERATE, ", while loading: the workload needs a model, a check or both"],
