@@ -4,7 +4,12 @@ import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { hasPassed } from "../../../src/harness/execute.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
-import { isVacuous, judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
+import {
+  isVacuous,
+  judge,
+  replayFinding,
+  type Judgement,
+} from "../../../src/harness/fuzz/replay.ts";
 import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
 import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
@@ -142,13 +147,12 @@ function lateCounter(delayMs: number, hangsAfterMs: number): NodeFactory {
   };
 }
 
+function judgeWith(node: NodeFactory): Promise<Judgement> {
+  const pool = inProcessPool(() => node);
+  return judge(ADD, pool, NEVER_ABORTED);
+}
+
 test("convergence is called slow only if a longer run did converge", async () => {
-  const judgeWith = (node: NodeFactory) =>
-    judge(
-      ADD,
-      inProcessPool(() => node),
-      NEVER_ABORTED,
-    );
   expect((await judgeWith(lateCounter(30_000, Infinity))).finding?.status).toBe("slow");
   expect(await judgeWith(lateCounter(Infinity, 60_000))).toMatchObject({
     finding: undefined,
