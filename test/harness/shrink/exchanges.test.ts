@@ -64,3 +64,42 @@ test("does not attribute a message to a client request if a timer or a peer's re
   ]);
   expect(ids).toEqual([[10], []]);
 });
+
+test.each([0, 200])(
+  "does not attribute an answer to a peer to a client request that arrives %i ms later",
+  (ms) => {
+    const ids = causedIds([
+      [0, "n1", "n0", { type: "fwd" }],
+      [ms, "c1", "n0", { msg_id: 1 }],
+      [ms, "n0", "n1", { type: "done", msg_id: 10 }],
+      [ms, "n0", "c1", { in_reply_to: 1 }],
+    ]);
+    expect(ids).toEqual([[]]);
+  },
+);
+
+test("attributes a retransmission only while its request is the only one pending", () => {
+  const ids = causedIds([
+    [0, "c1", "n0", { msg_id: 1 }],
+    [0, "n0", "n1", { op: "a", msg_id: 10 }],
+    [100, "n0", "n1", { op: "a", msg_id: 11 }],
+    [190, "c2", "n0", { msg_id: 1 }],
+    [190, "n0", "n1", { op: "b", msg_id: 20 }],
+    [200, "n0", "n1", { op: "a", msg_id: 12 }],
+    [300, "n0", "c1", { in_reply_to: 1 }],
+    [400, "n0", "n1", { op: "a", msg_id: 13 }],
+    [400, "n0", "n1", { op: "b", msg_id: 21 }],
+  ]);
+  expect(ids).toEqual([
+    [10, 11],
+    [20, 21],
+  ]);
+});
+
+test("does not attribute a heartbeat to a pending request", () => {
+  const ids = causedIds([
+    [0, "c1", "n0", { msg_id: 1 }],
+    [200, "n0", "n1", { type: "heartbeat", msg_id: 10 }],
+  ]);
+  expect(ids).toEqual([[]]);
+});
