@@ -331,8 +331,8 @@ function describeSize(originalCount: number, { operations, options }: Plan): str
 function describeFailureRate({ failedCount, rerunCount }: Minimal<Trial>): string {
   if (rerunCount < 2) return "The search ended before the failure could be confirmed.";
   if (failedCount === 0)
-    return `The failure is rare: it did not recur in ${rerunCount} further runs.`;
+    return `The failure is rare: it did not recur in ${rerunCount} runs with different seeds.`;
   return failedCount < rerunCount
-    ? `The failure is flaky: it occurred in ${failedCount} of ${rerunCount} runs.`
+    ? `The failure is flaky: it occurred in ${failedCount} of ${rerunCount} runs with different seeds.`
     : "";
 }

@@ -115,12 +115,13 @@ describe("counters", () => {
   });
 
   test("a stale read occurs only in some runs, so its replay has several runs", async () => {
-    const { title, plan, failedCount, rerunCount, reproduction } = await shrink(
+    const { title, plan, failedCount, rerunCount, reproduction, paragraphs } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
     );
     expect([title, plan.operations.length]).toEqual(["stale read", 1]);
     expect(failedCount).toBeLessThan(rerunCount);
+    expect(paragraphs.at(-1)).toContain(`${rerunCount} runs with different seeds.`);
     expect(reproduction.runCount).toBeGreaterThan(1);
   });
 
