@@ -3,6 +3,7 @@
 import { printable } from "../harness/history/text.ts";
 import { describeException } from "../harness/run/logged-exceptions.ts";
 import { CHALLENGES } from "../harness/verdict/challenge.ts";
+import { formatTimeline, type Explanation } from "../harness/verdict/explanation.ts";
 import { type AvailabilityGoal } from "../harness/verdict/stats.ts";
 import { type WorkloadName } from "../harness/workloads/index.ts";
 import { BrokenInput, checkFile, type CheckedFile } from "../harness/store/check.ts";
@@ -131,6 +132,13 @@ function makeReadProgress(): ProgressCallback | undefined {
   };
 }
 
+function formatFinding({ title, rows, cause }: Explanation): string {
+  return [`Recorded finding: ${title}`, formatTimeline(rows), cause]
+    .filter((text) => text !== "")
+    .map((text) => wrap(printable(text)))
+    .join("\n\n");
+}
+
 /** Prints the verdict and returns the exit code. */
 function printVerdict(checked: CheckedFile, out: Stream, printsEdn: boolean): number {
   const { run, summary, verdict } = checked;
@@ -147,6 +155,10 @@ function printVerdict(checked: CheckedFile, out: Stream, printsEdn: boolean): nu
   }
   const results = formatResults(verdict);
   if (printsEdn) out.print(`${results.edn}\n`);
+  // The rules for a whole test can bury a shrunk run's failure under "no read succeeded".
+  if (run.explanation !== undefined && summary.validity === false) {
+    out.print(`${formatFinding(run.explanation)}\n`);
+  }
   out.print(formatSummary(summary, out.paint));
   if (run.exitCode === ExitCode.failed) {
     if (run.reason !== undefined) out.print(`\n${run.reason}`);

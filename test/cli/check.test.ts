@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { formatRun } from "../../src/harness/store/run-json.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { runCommand as run } from "../support/process.ts";
 import {
@@ -44,6 +45,28 @@ describe("eddy check", () => {
       ":duplicated-count 0, :stable-count 1, :stale-count 0, :never-read-count 0, :attempt-count 1}",
     "",
   ].join("\n");
+
+  test("leads with the finding of a shrunk run that is invalid", async () => {
+    const path = `${directory}/shrunk`;
+    mkdirSync(path);
+    copyFileSync(writeHistory("phantom-7", "0 7"), `${path}/history.edn`);
+    const rows = [{ atMs: 0, node: "n0", text: "broadcast\u001b 0", effects: [], messageIds: [] }];
+    const explanation = { title: "phantom value", rows, symptom: "", cause: "" };
+    const stored = {
+      end: "complete",
+      exitCode: 1,
+      judgedWith: {},
+      settings: [],
+      remarks: [],
+      repeat: "",
+    } as const;
+    writeFileSync(`${path}/run.json`, formatRun({ ...stored, explanation }));
+    const { exitCode, output } = await run("check", path);
+    expect(exitCode).toBe(1);
+    expect(output).toStartWith(
+      "Recorded finding: phantom value\n\n   0 ms  n0  broadcast\\u001b 0\n\nInvalid",
+    );
+  });
 
   test("prints a summary, and with --edn also prints the full results before it", async () => {
     const path = writeHistory("valid", "0");
