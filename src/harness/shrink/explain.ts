@@ -52,7 +52,9 @@ function explainAttempt(minimal: Minimal<Trial>, shown: FailedAttempt<Trial>): E
   const observed = { ...run.outcome, plan, exchanges, omittedEvents };
   return {
     title: proven?.title ?? failure.title,
-    rows: buildTimeline(observed, fitsInTimeline ? failure : undefined),
+    rows: fitsInTimeline
+      ? buildTimeline(observed, failure)
+      : buildTimeline(observed, undefined, failure.invokedMs),
     symptom: fitsInTimeline ? "" : toSentence(failure.text, plan.options.nodes),
     cause: proven?.text ?? (isSetPlan(plan) ? explainSet(minimal, shown) : ""),
   };

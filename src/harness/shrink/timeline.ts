@@ -9,7 +9,7 @@ import { formatAction } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { type Outcome } from "../run/outcome.ts";
 import { type TimelineRow } from "../verdict/explanation.ts";
-import { type Failure } from "../workloads/failure.ts";
+import { invocationTimes, type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { describeRequest, show } from "../workloads/requests.ts";
 import { describeEffects, describeErrorReply, withCount } from "./effects.ts";
@@ -30,8 +30,15 @@ const MAX_STEP_ROWS = 40;
 const MAX_BACKGROUND_ROWS = 5;
 const NO_MESSAGES = { effects: [], messageIds: [] } as const;
 
-/** `ending`, if given, becomes a last row that says what the final reads showed. */
-export function buildTimeline(run: ObservedRun, ending?: Failure): readonly TimelineRow[] {
+/**
+ * `ending`, if given, becomes a last row that says what the final reads showed. `namedMs` has the
+ * invocation times of the operations that a failure's own paragraph names.
+ */
+export function buildTimeline(
+  run: ObservedRun,
+  ending?: Failure,
+  namedMs: readonly number[] = [],
+): readonly TimelineRow[] {
   const { plan, history, omittedEvents } = run;
   const { nodes, concurrency } = toSpec(plan);
   const calls = pairCalls(history, nodes, concurrency).toSorted(
@@ -51,16 +58,30 @@ export function buildTimeline(run: ObservedRun, ending?: Failure): readonly Time
   if (omitted > 0) steps.push({ atMs: steps.at(-1)?.atMs ?? 0, ...note(`… and ${omitted} more`) });
   const finals = finalCalls.map((call) => ({ call, sent: takeRequests(run, requests, call) }));
   const unrecorded = `the messages of the last ${pluralize(omittedEvents, "event")} were not recorded`;
+  const isNamed = finalCalls.some((call) =>
+    invocationTimes([call]).some((ms) => namedMs.includes(ms)),
+  );
+  // Messages that may answer the final requests are counted apart, and only beside those requests.
+  const finalId = Math.min(...finals.map(({ sent }) => sent[0]?.request.id ?? Infinity));
+  const { before = [], during = [] } = Object.groupBy(findBackground(run), ({ request }) =>
+    request.id < finalId ? "before" : "during",
+  );
+  const lateRows = isNamed ? backgroundRows(run, during).map(withoutTime) : [];
   return [
-    ...sortByTime([...steps, ...backgroundRows(run)]),
+    ...sortByTime([...steps, ...backgroundRows(run, before)]),
     ...(omittedEvents > 0 ? [note(unrecorded)] : []),
-    ...finalRows(plan, finals),
+    ...finalRows(plan, finals, isNamed),
+    ...lateRows,
     ...(ending === undefined ? [] : [endingRow(ending, finals)]),
   ];
 }
 
 function note(text: string): Omit<TimelineRow, "atMs"> {
   return { node: "", text, ...NO_MESSAGES };
+}
+
+function withoutTime({ node, text, effects, messageIds }: TimedRow): TimelineRow {
+  return { node, text, effects, messageIds };
 }
 
 function operationRow(
@@ -80,21 +101,24 @@ function describeHandling(sent: readonly Exchange[]): Pick<TimelineRow, "effects
   return { effects, messageIds: [...sent.map(({ request }) => request.id), ...messageIds] };
 }
 
-/**
- * Returns a row per node for the requests that no client's request is known to have caused, such as
- * those sent from a timer. A row has the time of its first request.
- */
-function backgroundRows(run: ObservedRun): readonly TimedRow[] {
-  const { exchanges, history, originMs, violations } = run;
+/** The requests that no client's request is known to have caused, such as those from a timer. */
+function findBackground({ exchanges, history, originMs, violations }: ObservedRun): Exchange[] {
   // A message after the last operation cannot affect the history, but it can still crash a node.
   const lastOperationMs = originMs + (history.findLast(isClientOperation)?.timeNs ?? 0) / 1e6;
   const endMs = violations.length > 0 ? Infinity : lastOperationMs;
   const attributed = new Set(exchanges.flatMap(({ caused }) => caused));
-  const background = exchanges.filter((exchange) => {
+  return exchanges.filter((exchange) => {
     const { src, dest, timeMs } = exchange.request;
     const isInRange = timeMs >= originMs && timeMs <= endMs;
     return isInRange && !isClient(src) && !isClient(dest) && !attributed.has(exchange);
   });
+}
+
+/** Returns a row per node, with the time of its first request. */
+function backgroundRows(
+  { originMs }: ObservedRun,
+  background: readonly Exchange[],
+): readonly TimedRow[] {
   const byNode = [...Map.groupBy(background, ({ request }) => request.src)];
   return byNode.slice(0, MAX_BACKGROUND_ROWS + 1).map(([node, sent], index) => {
     const atMs = Math.round((sent[0]?.request.timeMs ?? originMs) - originMs);
@@ -155,12 +179,21 @@ interface FinalCall {
   readonly sent: readonly Exchange[];
 }
 
-/** Returns rows for each node's error replies to final calls, and its first successful final poll. */
-function finalRows(plan: Plan, finals: readonly FinalCall[]): readonly TimelineRow[] {
+/**
+ * Returns rows for each node's error replies to final calls, and its first successful final poll.
+ * If the failure names a final call, every node's gets a row, because they are concurrent.
+ */
+function finalRows(
+  plan: Plan,
+  finals: readonly FinalCall[],
+  isNamed: boolean,
+): readonly TimelineRow[] {
   const { workload } = plan.options;
-  const shown = finals.filter(({ call: { type, invocation }, sent }) =>
-    type === "ok" ? roleOf(workload, invocation.f) === "poll" : findError(sent) !== undefined,
-  );
+  const shown = finals.filter(({ call: { type, invocation }, sent }) => {
+    const role = roleOf(workload, invocation.f);
+    if (isNamed && role !== "local" && sent.length > 0) return true;
+    return type === "ok" ? role === "poll" : findError(sent) !== undefined;
+  });
   const groups = Map.groupBy(shown, ({ call, sent }) =>
     JSON.stringify([call.node, call.invocation.f, call.type, findError(sent)?.["code"]]),
   );
@@ -168,11 +201,12 @@ function finalRows(plan: Plan, finals: readonly FinalCall[]): readonly TimelineR
     if (first === undefined) return [];
     const { call, sent } = first;
     const text = describeOperation(plan, toRequest(workload, call.invocation), call, sent);
+    const { effects, messageIds } = describeHandling(sent);
     return {
       node: `${call.node}`,
-      text: withCount(text, call.type === "ok" ? 1 : 1 + others.length),
-      effects: [],
-      messageIds: describeHandling(sent).messageIds,
+      text: withCount(`final ${text}`, call.type === "ok" ? 1 : 1 + others.length),
+      effects: isNamed ? effects : [],
+      messageIds,
     };
   });
 }

@@ -92,7 +92,7 @@ test("the timeline names the error replies to operations and to final reads", as
   );
   expect(timeline(trial)).toEqual([
     ["n0", "add 1 → error 0 (timeout)"],
-    ["n0", "read → error 0 (timeout)"],
+    ["n0", "final read → error 0 (timeout)"],
   ]);
 });
 
