@@ -2,10 +2,11 @@
 
 import { budgetFor, checkModel, type Model, type ModelOperation } from "../checkers/model.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
-import { type Call, formatCallTimes, formatNode } from "../history/calls.ts";
+import { type Call, formatCallTimes, formatNode, hasTimedOut } from "../history/calls.ts";
 import { excerpt, formatList, pluralize } from "../history/text.ts";
 import { type ModelDefinition } from "./definition.ts";
 import { bodyOf, describeCall, describeExchange } from "./operations.ts";
+import { CodeWatcher } from "./unlisted-codes.ts";
 import { type UserCode } from "./user-code.ts";
 import {
   type Body,
@@ -19,7 +20,7 @@ import {
 /** The result of a workload's `model` or of its `check`. */
 export type PartialVerdict = Pick<
   WorkloadVerdict,
-  "validity" | "validText" | "unknownText" | "reasons"
+  "validity" | "validText" | "unknownText" | "reasons" | "caveats"
 >;
 
 export const NONLINEARIZABLE = "nonlinearizable";
@@ -32,17 +33,16 @@ interface KeyedOperation extends ModelOperation {
 
 export function checkAgainstModel(
   model: ModelDefinition,
+  resultCodes: readonly unknown[],
   { calls, isQuick }: WorkloadInput,
   code: UserCode,
 ): PartialVerdict {
-  const effective = calls
-    .filter(({ type }) => type !== "fail")
-    .toSorted((a, b) => a.invocation.index - b.invocation.index);
-  const requests = effective.map(({ invocation }) => bodyOf(invocation));
+  const sorted = calls.toSorted((a, b) => a.invocation.index - b.invocation.index);
+  const requests = sorted.map(({ invocation }) => bodyOf(invocation));
   const texts = requests.map((request) => JSON.stringify(request));
   const keys =
     model.partition && code.run("partition", () => requests.map((body) => keyOf(model, body)));
-  const operations = effective.map((call, position): KeyedOperation => {
+  const all = sorted.map((call, position): KeyedOperation => {
     const { type, invocation, completion } = call;
     const reply = type === "ok" ? toComparableReply(bodyOf(completion)) : undefined;
     return {
@@ -53,20 +53,28 @@ export function checkAgainstModel(
       completion: reply === undefined ? undefined : { index: completion.index, reply },
     };
   });
+  const operations = all.filter(({ call }) => call.type !== "fail");
   const partitions = Map.groupBy(operations, ({ key }) => key);
   const budget = budgetFor(operations.length, isQuick);
-  const verdict = code.finish("step", checkModel(toModel(model), [...partitions.values()], budget));
+  const watcher = new CodeWatcher(
+    toModel(model),
+    new Map(all.map(({ request, key }) => [request, key])),
+  );
+  const verdict = code.finish("step", checkModel(watcher, [...partitions.values()], budget));
+  const refused = all.filter(({ call }) => call.type !== "ok" && !hasTimedOut(call));
+  if (!isQuick) code.finish("step", watcher.probe(refused.map(({ request }) => request)));
+  const caveats = watcher.describeUnlisted(resultCodes);
   const scope = keys === undefined ? "" : ` on ${pluralize(partitions.size, "key")}`;
   const validText = `all operations${scope} are linearizable`;
-  if (verdict.validity === true) return { validity: true, validText, reasons: [] };
+  if (verdict.validity === true) return { validity: true, validText, caveats, reasons: [] };
   const { operation } = verdict;
   const peers = partitions.get(operation.key) ?? [];
   if (verdict.validity === "unknown") {
     const unknownText = describeUnknown(operation, peers);
-    return { validity: "unknown", validText, unknownText, reasons: [] };
+    return { validity: "unknown", validText, unknownText, caveats, reasons: [] };
   }
   const reason = describeFailure(operation, peers, verdict.allowed, verdict.isExhaustive);
-  return { validity: false, validText, reasons: [reason] };
+  return { validity: false, validText, caveats, reasons: [reason] };
 }
 
 /** Calls `partition`, and returns the key as canonical JSON. */

@@ -81,13 +81,13 @@ function describeRequests({ model }: Definition, code: UserCode): Requests {
 }
 
 function checkHistory(
-  { model, check }: Definition,
+  { model, check, resultCodes }: Definition,
   code: UserCode,
   input: WorkloadInput,
 ): WorkloadVerdict {
   const { calls } = input;
   const parts = [
-    ...(model === undefined ? [] : [checkAgainstModel(model, input, code)]),
+    ...(model === undefined ? [] : [checkAgainstModel(model, resultCodes, input, code)]),
     ...(check === undefined ? [] : [runCheck(check, input, code)]),
   ];
   const hasSuccess = calls.some(
@@ -103,7 +103,7 @@ function checkHistory(
     validity,
     validText: parts.map((part) => part.validText).join(", and "),
     unknownText: hasSuccess ? unknowns[0] : "no operation succeeded",
-    caveats: unknowns,
+    caveats: [...unknowns, ...parts.flatMap((part) => part.caveats ?? [])],
     isOutOfBudget: unknowns.length > 0,
     reasons,
     toEdn: () => ednMap({ "valid?": validityToEdn(validity), anomalies }),

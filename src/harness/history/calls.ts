@@ -124,14 +124,14 @@ export function formatNodes(nodes: readonly NodeName[]): string {
 
 /**
  * `process 3, 4.201 to 4.310 s`. A call that began and ended in the same millisecond is `at 4.201
- * s`, and an indeterminate call is `invoked at 4.201 s`.
+ * s`, and an indeterminate call is `invoked at 4.201 s`. A scenario client has no number to show.
  */
 export function formatCallTimes({ process, invocation, completion, type }: Call): string {
   const start = formatSeconds(invocation.timeNs);
   const end = formatSeconds(completion.timeNs);
   const span = start === end ? `at ${start} s` : `${start} to ${end} s`;
   const times = type === "info" ? `invoked at ${start} s` : span;
-  return `${formatProcess(process)}, ${times}`;
+  return process < FIRST_SCENARIO_PROCESS ? `${formatProcess(process)}, ${times}` : times;
 }
 
 /**

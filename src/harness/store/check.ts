@@ -5,7 +5,7 @@
  */
 
 import { realpathSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { getErrorCode } from "../../node/errors.ts";
 import { makeNodeResolver } from "../history/calls.ts";
 import { type CheckOptions } from "../verdict/verdict.ts";
@@ -85,7 +85,7 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const { load, challenge, countedOperations = 0 } = metadata;
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
   const { workload } = checkOptions;
-  if (workload !== undefined) checkWorkload(workload, metadata.judgedWith.workload);
+  if (workload !== undefined) checkWorkload(historyPath, workload, metadata.judgedWith.workload);
   const hasArbitraryNames =
     workload !== undefined && getWorkload(workload).operations === undefined;
   const isComplete = metadata.end === "complete";
@@ -118,11 +118,19 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
 }
 
 /** One built-in workload may check the history of another, but a workload file only its own. */
-function checkWorkload(workload: string, recorded: string = workload): void {
-  if (!isWorkloadName(workload)) throw new HistoryError(describeUnloaded(workload));
+function checkWorkload(historyPath: string, workload: string, recorded: string = workload): void {
+  if (!isWorkloadName(workload)) throw cannotLoad(historyPath, describeUnloaded(workload));
   const areBuiltIn = new Set([workload, recorded]).isSubsetOf(new Set(WORKLOAD_NAMES));
   if (workload === recorded || areBuiltIn) return;
-  throw new HistoryError(`its workload is ${recorded}, but -w specifies ${workload}`);
+  throw cannotLoad(historyPath, `its workload is ${recorded}, but -w specifies ${workload}`);
+}
+
+/** Names the run itself, because the user may have passed only a store or `latest`. */
+function cannotLoad(historyPath: string, problem: string): BrokenInput {
+  const directory = realpathSync(dirname(historyPath));
+  const nearby = relative(process.cwd(), directory) || ".";
+  const name = nearby.startsWith("..") ? directory : nearby;
+  return new BrokenInput(printable(`Cannot load the run in ${name}: ${problem}`));
 }
 
 function locateHistory(path: string): { historyPath: string; metadata: RunMetadata } {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import {
@@ -15,7 +15,7 @@ import { toEdnLine } from "../../../src/harness/history/history.ts";
 import { decodeOutcome, encodeOutcome } from "../../../src/harness/pool/outcome-codec.ts";
 import { parseScenario } from "../../../src/harness/run/faults/scenario.ts";
 import { failuresIn } from "../../../src/harness/shrink/failure.ts";
-import { shrink } from "../../../src/harness/shrink/shrink.ts";
+import { explainTrial, shrink } from "../../../src/harness/shrink/shrink.ts";
 import { completeSpec, type RunSpec } from "../../../src/harness/spec.ts";
 import { checkFile } from "../../../src/harness/store/check.ts";
 import { formatRun } from "../../../src/harness/store/run-json.ts";
@@ -24,7 +24,7 @@ import { registerWorkload, type WorkloadName } from "../../../src/harness/worklo
 import { type Body, Node } from "../../../src/index.ts";
 import { type ClientOperation, MemoryHost, type WorkloadDefinition } from "../../../src/testing.ts";
 import { emptyDirectory } from "../../support/directory.ts";
-import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { loadSource, QUEUE } from "./files.ts";
 
 const directory = emptyDirectory();
@@ -110,7 +110,7 @@ describe("the queue workload", () => {
     );
     const result = await run(loadSource(directory, QUEUE), queueNode("pop"), options);
     const [reason] = toRunRecord("run", result).verdict.reasons;
-    expect(reason?.text.replaceAll(/ \(a client.*?\)/gu, "")).toBe(
+    expect(reason?.text.replaceAll(/ \(at [\d.]+ s\)/gu, "")).toBe(
       'the history is not linearizable: n0 answered dequeue with {"type":"dequeue_ok","value":2}. ' +
         'At that point the model allowed only {"type":"dequeue_ok","value":1}. ' +
         "The previous operation was enqueue value=2 → ok at n0.",
@@ -280,7 +280,85 @@ test("a stored run can be checked only while its workload is loaded", async () =
   writeFileSync(`${directory}/run.json`, json);
   expect((await checkFile(directory)).summary.headline).toBe("Valid: the workload's check passed.");
   writeFileSync(`${directory}/run.json`, json.replace(workload, "other"));
-  await expect(checkFile(directory)).rejects.toThrow(
-    "other, is not built in. Pass the workload's file with -w",
+  mkdirSync(`${directory}/store`);
+  symlinkSync(directory, `${directory}/store/latest`);
+  await expect(checkFile(`${directory}/store`)).rejects.toThrow(
+    `Cannot load the run in ${realpathSync(directory)}: its workload, other, is not built in. Pass the workload's file with -w`,
   );
+});
+
+test.each([
+  [[], 1],
+  [[22], 0],
+])(
+  "with resultCodes %j, a model that returns error 22 gets %i caveats",
+  async (resultCodes, length) => {
+    const refusal = { type: "error", code: 22 };
+    const workload = register({
+      generate: () => ({ type: "take" }),
+      resultCodes,
+      model: {
+        initial: false,
+        step: (isTaken) => ({ state: true, reply: isTaken ? refusal : { type: "take_ok" } }),
+      },
+    });
+    let taken = 0;
+    const node = serve(["take"], () => () => (taken++ > 0 ? refusal : { type: "take_ok" }));
+    const { summary } = await run(workload, node);
+    expect(summary.validity).toBe(true);
+    expect(summary.caveats).toEqual(
+      Array(length).fill(expect.stringContaining("error 22, which is not in resultCodes")),
+    );
+  },
+);
+
+// Each request is forwarded to the other node, which answers without `in_reply_to`.
+const forwarder: NodeFactory = (host) => {
+  const node = new Node(host);
+  for (const type of ["add", "read"]) {
+    node.on(type, (request) => {
+      node.send(node.id === "n0" ? "n1" : "n0", { type: "fwd", of: type });
+      node.after(100, () => node.reply(request, { type: `${type}_ok` }));
+    });
+  }
+  node.on("fwd", ({ src }) => node.send(src, { type: "done" }));
+  node.on("done", () => {});
+  return node;
+};
+
+test("a shrunk run shows the final requests that fail, and counts their messages apart", async () => {
+  const workload = register({
+    generate: () => ({ type: "add" }),
+    final: { type: "read" },
+    check(operations) {
+      const reads = operations.filter(({ isFinal }) => isFinal);
+      if (reads.length < 2 || reads.length === operations.length) return undefined;
+      return { message: "both reads are wrong", operations: reads };
+    },
+  });
+  const options = {
+    ...script({ type: "add" }),
+    nodes: ["n0", "n1"],
+    concurrency: 2,
+    latencyMs: 10,
+  };
+  const { spec } = await run(workload, forwarder, options);
+  const trial = await runTrial(spec, forwarder);
+  const [failure] = failuresIn(trial);
+  if (failure === undefined) throw new Error("The run did not fail");
+  const { shown } = await explainTrial(
+    trial,
+    failure,
+    inProcessPool(() => forwarder),
+    NEVER_ABORTED,
+  );
+  const rows = shown.run.run.explanation?.rows ?? [];
+  expect(rows.map(({ node, text, effects }) => [node, text, ...effects])).toEqual([
+    ["n0", "add → ok", "fwd to n1"],
+    ["n1", "also sent", "done to n0"],
+    ["n1", "final read → ok", "fwd to n0"],
+    ["n0", "final read → ok", "fwd to n1"],
+    ["n1", "also sent", "done to n0"],
+    ["n0", "also sent", "done to n1"],
+  ]);
 });

@@ -116,4 +116,6 @@ test("a call that took less than a millisecond has one time instead of a range",
   const history = parseShorthand("0 invoke read nil\n0 ok read 1");
   const instant = history.map((operation) => ({ ...operation, timeNs: 90e6 }));
   expect(pairCalls(instant).map(formatCallTimes)).toEqual(["process 0, at 0.090 s"]);
+  const scripted = instant.map((entry) => ({ ...entry, process: scenarioProcess(0, 0, 1) }));
+  expect(pairCalls(scripted).map(formatCallTimes)).toEqual(["at 0.090 s"]);
 });
