@@ -47,7 +47,7 @@ export function inProcessPool(
   let queue: Promise<unknown> = Promise.resolve();
   return {
     clock: "virtual",
-    concurrency: 1,
+    capacity: 1,
     hasRealTime,
     async run(spec, signal, options = {}) {
       const clock = options.isRealTime && hasRealTime ? "real" : "virtual";

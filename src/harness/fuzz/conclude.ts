@@ -102,8 +102,8 @@ function observePool(pool: Pool, onTrial: (trial: Trial) => void): Pool {
     get clock() {
       return pool.clock;
     },
-    get concurrency() {
-      return pool.concurrency;
+    get capacity() {
+      return pool.capacity;
     },
     hasRealTime: pool.hasRealTime,
     async run(...args) {

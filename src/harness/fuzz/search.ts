@@ -232,7 +232,7 @@ export class Search {
   /** Submits generated runs until a few are waiting in the pool's queue. */
   #submitRuns(): void {
     const isVirtual = this.#pool.clock === "virtual";
-    const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.concurrency : 1;
+    const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.capacity : 1;
     while (this.#queuedCount < maxQueued && this.#hasMoreRuns()) {
       const index = this.#nextIndex++;
       const { spec: generated, needsRealTime } = this.#schedule.at(index);
@@ -262,11 +262,11 @@ export class Search {
   }
 
   #isSideRunDue(index: number, needsRealTime: boolean): boolean {
-    const { hasRealTime, concurrency } = this.#pool;
+    const { hasRealTime, capacity } = this.#pool;
     // Side runs are limited to half of --jobs, because they are slow. In the time that one side run
     // occupies a job slot, many virtual-time runs could have finished in that slot.
     const limit = Math.min(
-      REAL_TIME_RUNS_PER_WORKER * concurrency,
+      REAL_TIME_RUNS_PER_WORKER * capacity,
       Math.floor((this.#options.jobs ?? Infinity) / 2),
     );
     if (needsRealTime) return limit > 0;

@@ -58,7 +58,7 @@ export interface Pool extends AsyncDisposable {
   /** The clock that the next run will use. It can change from virtual to real, but never back. */
   readonly clock: ClockKind;
   /** Roughly how many runs can execute at once. Any further runs wait in a queue. */
-  readonly concurrency: number;
+  readonly capacity: number;
   /**
    * Whether the pool can use real time. False with `isVirtualOnly`. Real time starts nodes as
    * processes, so it is also false if there are too many, or if the node's file is not executable.
@@ -161,8 +161,8 @@ class TrialPool implements Pool {
     return this.#clock;
   }
 
-  get concurrency(): number {
-    return this.#backendFor(this.#clock).concurrency;
+  get capacity(): number {
+    return this.#backendFor(this.#clock).capacity;
   }
 
   get hasRealTime(): boolean {
@@ -293,7 +293,7 @@ class TrialPool implements Pool {
     // Queued runs count, because in real time they could have been running already.
     const jobs = [...this.#queue, ...this.#running.keys().map(({ job }) => job)];
     const demand = jobs.filter(({ isRealTime }) => !isRealTime).length;
-    this.#race.record(progress, Math.min(demand, this.#options.jobs ?? Infinity), this.concurrency);
+    this.#race.record(progress, Math.min(demand, this.#options.jobs ?? Infinity), this.capacity);
     // Switch only while a run is under way. Otherwise the notice might be followed by nothing but
     // results from virtual time.
     const isUnderWay = !progress.isFinal && jobs.some(({ signal }) => !signal.aborted);

@@ -23,7 +23,7 @@ export const MAX_NODES_IN_RUN: number = Math.max(MAX_NODES, 100);
  */
 export interface PooledBackend extends Backend {
   /** Roughly how many runs can execute at once. */
-  readonly concurrency: number;
+  readonly capacity: number;
   /** True if the run can start now without overloading the machine. */
   hasRoomFor(options: TestOptions): boolean;
   /** Releases the backend's resources. Call it only after every run has ended. */

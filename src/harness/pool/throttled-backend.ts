@@ -23,7 +23,7 @@ const MAX_TIMER_LAG_MS = 25;
 const MAX_CPU_UTILIZATION = 0.9;
 
 export class ThrottledBackend implements PooledBackend {
-  readonly concurrency: number;
+  readonly capacity: number;
   readonly #backend: Backend;
   readonly #onRoom: () => void;
   readonly #gauge = new LoadGauge();
@@ -42,7 +42,7 @@ export class ThrottledBackend implements PooledBackend {
     this.#backend = backend;
     this.#onRoom = onRoom;
     this.#maxRuns = jobs ?? Infinity;
-    this.concurrency = jobs ?? MAX_SATURATED_RUNS;
+    this.capacity = jobs ?? MAX_SATURATED_RUNS;
     this.#sampler = setInterval(() => {
       this.#gauge.sample();
       onRoom();

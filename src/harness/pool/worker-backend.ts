@@ -43,7 +43,7 @@ const MAX_WORKER_RSS_BYTES = 400e6;
 const ABORT_GRACE_MS = 500;
 
 export class WorkerBackend implements PooledBackend {
-  readonly concurrency: number;
+  readonly capacity: number;
   readonly #spec: RunSpec;
   readonly #options: WorkerBackendOptions;
   /** Kills the workers if this process dies. */
@@ -60,8 +60,8 @@ export class WorkerBackend implements PooledBackend {
     this.#spec = spec;
     this.#options = options;
     this.#isTraced = needsTracing(spec);
-    this.concurrency = Math.min(options.jobs ?? Infinity, availableParallelism());
-    this.#freeCores = Array.from({ length: this.concurrency }, (_, core) => core).toReversed();
+    this.capacity = Math.min(options.jobs ?? Infinity, availableParallelism());
+    this.#freeCores = Array.from({ length: this.capacity }, (_, core) => core).toReversed();
   }
 
   /**

@@ -40,7 +40,7 @@ export interface SearchOptions<Run> {
    */
   isVirtual(): boolean;
   /** The number of candidates to run at once. */
-  concurrency(): number;
+  capacity(): number;
   /** When this signal aborts, the search stops looking for a starting point. */
   readonly startDeadline: AbortSignal;
   /** When this signal aborts, the search stops reducing, which leaves time for confirmation. */
@@ -315,7 +315,7 @@ class Search<Run extends RunResult> {
         for (const later of started.slice(index + 1)) later.abort();
       }
     };
-    await Promise.all(Array.from({ length: this.#options.concurrency() }, work));
+    await Promise.all(Array.from({ length: this.#options.capacity() }, work));
     return results.find((failed) => failed !== undefined);
   }
 

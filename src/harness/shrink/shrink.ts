@@ -182,8 +182,7 @@ class Shrinker {
       recorded: this.#recorded,
       failures: this.#run.failures,
       isVirtual: () => !isRealTime && pool.clock === "virtual",
-      concurrency: () =>
-        isRealTime ? Math.max(pool.concurrency, REAL_TIME_CONCURRENCY) : pool.concurrency,
+      capacity: () => (isRealTime ? Math.max(pool.capacity, REAL_TIME_CAPACITY) : pool.capacity),
       startDeadline: canFallBack ? this.#deadline(VIRTUAL_START_FRACTION) : reduceDeadline,
       reduceDeadline,
       signal: this.#finalDeadline,
@@ -308,7 +307,7 @@ class Shrinker {
  * A real-time search attempts at least this many runs at once. In virtual time the pool allows only
  * one run per core, but real-time runs mostly sleep, so a core can handle many of them.
  */
-const REAL_TIME_CONCURRENCY = 16;
+const REAL_TIME_CAPACITY = 16;
 
 const FALLBACK_TEXTS = {
   "not-reproduced": "The failure does not occur in virtual time",
