@@ -47,20 +47,21 @@ export function buildTimeline(
   const unmatched = calls.filter(({ invocation }) => !invocation.isFinal);
   const finalCalls = calls.filter(({ invocation }) => invocation.isFinal);
   const requests = run.exchanges.filter(({ request }) => isClient(request.src));
-  const operations = plan.operations.slice(0, MAX_STEP_ROWS).map((operation) => {
+  const isCulprit = (call: Call): boolean =>
+    invocationTimes([call]).some((ms) => namedMs.includes(ms));
+  const culprits = new Set<TimedRow>();
+  const operations = plan.operations.map((operation) => {
     const call = takeCall(plan, unmatched, operation);
     const sent = call === undefined ? [] : takeRequests(run, requests, call);
-    return operationRow(plan, operation, call, sent);
+    const row = operationRow(plan, operation, call, sent);
+    if (call !== undefined && isCulprit(call)) culprits.add(row);
+    return row;
   });
   const faults = plan.faults.map((fault) => ({ atMs: fault.atMs, ...note(formatAction(fault)) }));
-  const steps = sortByTime<TimedRow>([...faults, ...operations]).slice(0, MAX_STEP_ROWS);
-  const omitted = plan.faults.length + plan.operations.length - steps.length;
-  if (omitted > 0) steps.push({ atMs: steps.at(-1)?.atMs ?? 0, ...note(`… and ${omitted} more`) });
+  const steps = abridge(sortByTime<TimedRow>([...faults, ...operations]), culprits);
   const finals = finalCalls.map((call) => ({ call, sent: takeRequests(run, requests, call) }));
   const unrecorded = `the messages of the last ${pluralize(omittedEvents, "event")} were not recorded`;
-  const isNamed = finalCalls.some((call) =>
-    invocationTimes([call]).some((ms) => namedMs.includes(ms)),
-  );
+  const isNamed = finalCalls.some(isCulprit);
   // Messages that may answer the final requests are counted apart, and only beside those requests.
   const finalId = Math.min(...finals.map(({ sent }) => sent[0]?.request.id ?? Infinity));
   const { before = [], during = [] } = Object.groupBy(findBackground(run), ({ request }) =>
@@ -74,6 +75,22 @@ export function buildTimeline(
     ...lateRows,
     ...(ending === undefined ? [] : [endingRow(ending, finals)]),
   ];
+}
+
+/** Keeps the first rows and the culprits, and replaces each gap with a count. */
+function abridge(rows: readonly TimedRow[], culprits: ReadonlySet<TimedRow>): TimedRow[] {
+  const late = rows.slice(MAX_STEP_ROWS).filter((row) => culprits.has(row));
+  const kept = new Set([...rows.slice(0, MAX_STEP_ROWS), ...late.slice(-MAX_STEP_ROWS)]);
+  let gap = 0;
+  return rows.flatMap((row, index) => {
+    if (kept.has(row)) return row;
+    gap++;
+    const next = rows[index + 1];
+    if (next !== undefined && !kept.has(next)) return [];
+    const summary = { atMs: (rows[index + 1 - gap] ?? row).atMs, ...note(`… and ${gap} more`) };
+    gap = 0;
+    return summary;
+  });
 }
 
 function note(text: string): Omit<TimelineRow, "atMs"> {
