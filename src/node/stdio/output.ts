@@ -7,11 +7,8 @@
 import { writeSync } from "node:fs";
 import { getErrorCode } from "../errors.ts";
 
-/**
- * A batch is flushed early once it exceeds this many UTF-16 code units. That leaves room for what
- * `relay` writes for a full chunk of input. With a limit of 64 Ki, a burst took 10% more CPU time.
- */
-export const MAX_BATCH_LENGTH: number = 512 * 1024;
+/** A batch is flushed early once it exceeds this many UTF-16 code units. */
+const MAX_BATCH_LENGTH = 64 * 1024;
 
 /** A UTF-16 code unit encodes to at most three bytes of UTF-8. */
 const MAX_BYTES_PER_CODE_UNIT = 3;

@@ -1,11 +1,6 @@
 import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import {
-  makeOutput,
-  MAX_BATCH_LENGTH,
-  MIN_ZERO_COPY_BYTES,
-  type Output,
-} from "../../../src/node/stdio/output.ts";
+import { makeOutput, MIN_ZERO_COPY_BYTES, type Output } from "../../../src/node/stdio/output.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 
 const path = `${emptyDirectory()}/output`;
@@ -33,14 +28,14 @@ test("buffers lines until they are flushed", () => {
   expect(written()).toBe("a\nb\nc\n");
 });
 
-test("never buffers more than the limit of a batch", () => {
+test("never buffers more than 65,536 characters", () => {
   const line = "x".repeat(1023);
-  for (let count = 0; count < 2000; count++) output.write(line);
-  expect(2000 * 1024 - written().length).toBeLessThanOrEqual(MAX_BATCH_LENGTH);
+  for (let count = 0; count < 200; count++) output.write(line);
+  expect(200 * 1024 - written().length).toBeLessThanOrEqual(64 * 1024);
 });
 
 test("writes a batch whose UTF-8 encoding is larger than the reusable buffer", () => {
-  const line = "€".repeat(2 * MAX_BATCH_LENGTH);
+  const line = "€".repeat(100_000);
   output.write(line);
   output.flush();
   expect(written()).toBe(`${line}\n`);
