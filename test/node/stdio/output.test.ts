@@ -1,7 +1,13 @@
 import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { makeOutput, MIN_ZERO_COPY_BYTES, type Output } from "../../../src/node/stdio/output.ts";
+import { type Output } from "../../../src/node/stdio/output.ts";
 import { emptyDirectory } from "../../support/directory.ts";
+
+// Once another test has loaded a library program, new imports of node:fs get a copy of its exports.
+// The query forces a fresh load, so that the module sees the same copy as the spy below.
+const FRESH_MODULE = "../../../src/node/stdio/output.ts?fresh";
+const { makeOutput, MIN_ZERO_COPY_BYTES }: typeof import("../../../src/node/stdio/output.ts") =
+  await import(FRESH_MODULE);
 
 const path = `${emptyDirectory()}/output`;
 let fd: number;
