@@ -106,7 +106,15 @@ describe.if(canTrace && isInstalled("go", "the Raft tests"))("the Raft node", ()
     "is otherwise linearizable under faults (seed %d)",
     async (seed) => {
       const args = `--seed ${seed} --node-count ${3 + (seed % 3)} ${STORM}`.split(" ");
-      expect(await run(args)).toEqual([0, expect.any(String)]);
+      // Under these faults no cas may succeed, which makes even a linearizable run invalid.
+      const { results } = await runTest(
+        "--virtual",
+        "-w",
+        "lin-kv",
+        ...args,
+        ...raftArgs(executable),
+      );
+      expect(JSON.parse(results).workload["valid?"]).toBe(true);
     },
   );
 });
