@@ -56,7 +56,9 @@ interface Subject {
 function listSubjects(raft: string): readonly Subject[] {
   const load: ReadonlySet<string | undefined> = new Set(["--rate", "--time-limit"]);
   const scripts = BENCHMARK_NODES.map(({ name, file, args }) => {
-    const correct = ["--command", [process.execPath, file].map(shellQuote).join(" ")];
+    // A saved finding names its workload, but not the workload's file.
+    const workload = args.includes("-w") ? args.slice(args.indexOf("-w")).slice(0, 2) : [];
+    const correct = [...workload, "--command", [process.execPath, file].map(shellQuote).join(" ")];
     const varied = args.filter((arg, index) => !load.has(arg) && !load.has(args[index - 1]));
     return { name, args: varied, buggy: [...correct, "--", "--bug"], correct };
   });
