@@ -5,7 +5,7 @@
  *     failure: lost update
  *     kind: safety wrong-total
  *     found with: --challenge 4
- *     runs: 1
+ *     runs: 3
  *     --virtual
  *     -w g-counter
  *     --seed 7

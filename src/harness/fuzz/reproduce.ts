@@ -74,16 +74,15 @@ export function isReplayable(trial: Trial, failure: Failure, base: RunSpec): boo
 }
 
 /**
- * Returns how many runs make it likely that a replay reports the failure. A flaky failure needs
- * several even in virtual time, because any change to the node can alter the schedule that a seed
- * produces.
+ * Returns how many runs make it likely that a replay reports the failure. It takes several even in
+ * virtual time: a change to the node can alter the schedule that a seed produces, and a node that
+ * uses its process ID is not deterministic.
  */
 export function runCountFor(
   { clock }: Pick<RunSpec, "clock">,
   failure: Failure,
   { rerunCount, failedCount }: Reruns,
 ): number {
-  if (clock === "virtual" && failedCount === rerunCount && rerunCount > 1) return 1;
   // The sample is small, so estimate the rate conservatively: add 2 to the denominator.
   const rate = Math.max(failedCount, 0.5) / (rerunCount + 2);
   // In real time, a failure that needs confirmation has to occur twice.

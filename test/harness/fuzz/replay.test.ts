@@ -121,7 +121,7 @@ test("a run that shrinking did not make smaller is not called shrunk", async () 
 });
 
 test.each([
-  ["virtual", "safety", 8, 1],
+  ["virtual", "safety", 8, 3],
   ["virtual", "missing", 4, 8],
   ["real", "safety", 4, 8],
   ["real", "missing", 4, 23],
