@@ -28,7 +28,7 @@ export function loadWorkload(
   return loaded.getOrInsertComputed(realpathSync(path), (realPath) => {
     provideLibrary(library);
     const code = new UserCode(realPath, timeLimits);
-    const cached = new Set(Object.keys(require.cache));
+    const cached = new Set(Object.keys(import.meta.require.cache));
     try {
       return code.run("load", () => {
         const definition = parseDefinition(requireDefault(realPath));
@@ -36,8 +36,8 @@ export function loadWorkload(
       });
     } finally {
       // In-process nodes would share any module that the workload left in the cache.
-      for (const module of Object.keys(require.cache)) {
-        if (!cached.has(module)) delete require.cache[module];
+      for (const module of Object.keys(import.meta.require.cache)) {
+        if (!cached.has(module)) delete import.meta.require.cache[module];
       }
     }
   });
@@ -46,7 +46,7 @@ export function loadWorkload(
 /** Unlike `import`, `require` runs the whole file at once, so a time limit can apply. */
 function requireDefault(path: string): unknown {
   try {
-    return require(path).default;
+    return import.meta.require(path).default;
   } catch (error) {
     if (!getErrorMessage(error).startsWith("require() async module")) throw error;
     throw new Error("it uses top-level await, which is not supported", { cause: error });

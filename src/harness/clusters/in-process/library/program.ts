@@ -139,15 +139,16 @@ export function findNodeByStack(stack: string): string | undefined {
  * `loadProgram` loads the program again with `loadShared`, which reports any real error.
  */
 function loadIsolated(path: string): ProgramModule {
-  for (const module of loaded) delete require.cache[module];
-  const cached = new Set(Object.keys(require.cache));
+  for (const module of loaded) delete import.meta.require.cache[module];
+  const cached = new Set(Object.keys(import.meta.require.cache));
   nodeByLoad.set(loadCount, currentProcess()?.name);
   try {
-    return require(`${path}?${MAIN_QUERY}${loadCount++}`);
+    return import.meta.require(`${path}?${MAIN_QUERY}${loadCount++}`);
   } catch {
     return {};
   } finally {
-    for (const module of Object.keys(require.cache)) if (!cached.has(module)) loaded.add(module);
+    for (const module of Object.keys(import.meta.require.cache))
+      if (!cached.has(module)) loaded.add(module);
   }
 }
 

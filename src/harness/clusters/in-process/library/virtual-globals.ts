@@ -68,7 +68,11 @@ function warnAboutRealTime(): void {
     [globalThis, "", ["fetch"]],
     [Atomics, "Atomics.", ["wait", "waitAsync"]],
     [Bun, "Bun.", ["$", "file", "write", "spawn", "connect", "listen", "serve"]],
-    [require("node:fs/promises"), "fs.promises.", ["open", "readFile", "writeFile", "appendFile"]],
+    [
+      process.getBuiltinModule("node:fs/promises"),
+      "fs.promises.",
+      ["open", "readFile", "writeFile", "appendFile"],
+    ],
   ];
   for (const [owner, prefix, names] of calls) {
     for (const name of names) {

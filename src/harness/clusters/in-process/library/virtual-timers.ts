@@ -99,7 +99,8 @@ function sleep<Value>(process: ProgramProcess, delayMs: number, value?: Value): 
  */
 export function replaceTimers(): void {
   // `node:timers` exports the same functions as the global object.
-  for (const owner of [globalThis, require("node:timers")]) replaceCallbackTimers(owner);
+  for (const owner of [globalThis, process.getBuiltinModule("node:timers")])
+    replaceCallbackTimers(owner);
   Object.defineProperty(setTimeout, promisify.custom, {
     value: (delay: number, value: unknown) =>
       new Promise((resolve) => setTimeout(resolve, delay, value)),
