@@ -161,7 +161,8 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const line = page.locator(".event-log li");
     await line.first().click();
     expect(await line.allTextContents()).toEqual([`1.228 sn1${MARKUP}`]);
-    expect(await page.locator(".now").textContent()).toBe("1.228 s");
+    // The clock is redrawn on the next animation frame.
+    await page.locator(".now", { hasText: "1.228 s" }).waitFor();
     expect(await line.first().getAttribute("class")).toBe("log is-expanded");
     await page.mouse.move(0, 0);
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
