@@ -1,7 +1,8 @@
 /** A scripted run to which faults and requests can be added, one round at a time. */
 
-import { sortByTime, toScenario, type PlannedFault, type PlannedOperation } from "../plan/plan.ts";
+import { toScenario, type PlannedFault, type PlannedOperation } from "../plan/plan.ts";
 import { dependsOnReplies, makeRequestSource, requestKeys } from "../plan/requests.ts";
+import { sortByTime } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { Random } from "../run/random.ts";
 import { type RunSpec } from "../spec.ts";

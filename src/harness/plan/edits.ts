@@ -2,12 +2,11 @@
 
 import { type Call } from "../history/calls.ts";
 import { makeCallLookup, type Failure } from "../workloads/failure.ts";
-import { startsFault } from "../run/faults/scenario.ts";
+import { sortByTime, startsFault } from "../run/faults/scenario.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import {
   lastStepMs,
-  sortByTime,
   withOptions,
   type Plan,
   type PlannedFault,

@@ -1,7 +1,7 @@
 /** Plans, and their conversion to specs. */
 
 import { pickFields } from "../args.ts";
-import { type FaultAction, type Scenario } from "../run/faults/scenario.ts";
+import { sortByTime, type FaultAction, type Scenario } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { Random } from "../run/random.ts";
 import { completeSpec, DEFAULT_SPEC, type RunSpec } from "../spec.ts";
@@ -124,9 +124,4 @@ export function seedsFrom(first: number, count: number): number[] {
 /** The time of the last operation or fault. */
 export function lastStepMs({ operations, faults }: Plan): number {
   return Math.max(operations.at(-1)?.atMs ?? 0, faults.at(-1)?.atMs ?? 0);
-}
-
-/** Sorts steps by time. Steps with the same time keep their order. */
-export function sortByTime<Step extends { readonly atMs: number }>(steps: readonly Step[]): Step[] {
-  return steps.toSorted((a, b) => a.atMs - b.atMs);
 }

@@ -3,10 +3,10 @@
 import { makeNodeResolver, scenarioProcess } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
 import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
-import { type FaultAction } from "../run/faults/scenario.ts";
+import { sortByTime, type FaultAction } from "../run/faults/scenario.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { completeOptions, type TestOptions } from "../workloads/test-options.ts";
-import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
+import { type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { roleOf, toRequest } from "./requests.ts";
 
 /**

@@ -5,8 +5,8 @@
 
 import { renameInFault, withSteps } from "../plan/edits.ts";
 import { type SentMessage } from "../plan/messages.ts";
-import { sortByTime, type Plan, type PlannedFault } from "../plan/plan.ts";
-import { startsFault } from "../run/faults/scenario.ts";
+import { type Plan, type PlannedFault } from "../plan/plan.ts";
+import { sortByTime, startsFault } from "../run/faults/scenario.ts";
 
 /** The last message that a node got through before a fault hit it. */
 export interface Anchor {

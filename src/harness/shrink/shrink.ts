@@ -17,7 +17,7 @@ import { failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
 import { confirm, confirmationSeconds, waitAhead, type Finding } from "../triage/confirm.ts";
 import { abortAfter, withGrace } from "../triage/deadline.ts";
 import { isSilence } from "../triage/hangs.ts";
-import { mildLatency, peakRate, withMildClients } from "../triage/mild.ts";
+import { mildLatency, peakRate, toMild } from "../triage/mild.ts";
 import { withName } from "../triage/naming.ts";
 import { FULL_RECOVERY_SECONDS, withoutShortcut } from "../triage/recovery.ts";
 import { rerunInRealTime, type RealTimeResult, type RerunContext } from "../triage/rerun.ts";
@@ -211,7 +211,7 @@ class Shrinker {
     if (!failures.every(isTimeout)) return plan;
     const calm = withOptions(plan, mildLatency(plan.options, spec));
     const isMere = failures.every(({ type }) => type !== "no-reply" && type !== "endless-loop");
-    return isMere ? withMildClients(calm, this.#context.base) : calm;
+    return isMere ? toMild(calm, this.#context.base) : calm;
   }
 
   async #attempt(

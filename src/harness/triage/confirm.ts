@@ -4,6 +4,7 @@
  */
 
 import { minDurationMs } from "../plan/plan.ts";
+import { REQUEST_TIMEOUT_MS } from "../run/load.ts";
 import { type RunSpec } from "../spec.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { isTimeout } from "./classify.ts";
@@ -127,9 +128,8 @@ export async function waitAhead(sighting: Sighting, context: RerunContext): Prom
   return canWait ? waitLonger(sighting, context, { isRealTime: true }) : undefined;
 }
 
-/** Starting the nodes, or a request that times out, makes a run this much longer. */
+/** Starting the nodes makes a run this much longer. */
 const STARTUP_SECONDS = 2;
-const TIMEOUT_SECONDS = 5;
 
 /** Roughly how much real time it takes to repeat a run, and to confirm its failure. */
 export function confirmationSeconds(sighting: Sighting, context: RerunContext): number {
@@ -137,7 +137,7 @@ export function confirmationSeconds(sighting: Sighting, context: RerunContext): 
   const { spec } = sighting.trial;
   if (!needsRealTime(sighting, context.pool)) return 0;
   const secondsOf = (run: RunSpec): number =>
-    minDurationMs(run) / 1000 + STARTUP_SECONDS + (isTimeout(failure) ? TIMEOUT_SECONDS : 0);
+    (minDurationMs(run) + (isTimeout(failure) ? REQUEST_TIMEOUT_MS : 0)) / 1000 + STARTUP_SECONDS;
   const longest = mayRecover(sighting, context.base) ? withLongRecovery(spec, true) : spec;
   const silence = isSilence(failure, spec.workload) ? SILENCE_SECONDS : 0;
   // Runs that cannot overlap precede the longest, and a limit on jobs queues one more.

@@ -2,7 +2,7 @@
 
 import { pairCalls, type Call } from "../history/calls.ts";
 import { renameInFault } from "../plan/edits.ts";
-import { toScenario, type Plan } from "../plan/plan.ts";
+import { toScenario, withOptions, type Plan } from "../plan/plan.ts";
 import { planFromHistory } from "../plan/recorded-plan.ts";
 import { type Trial } from "../pool/pool.ts";
 import { isRequestStep, type Scenario } from "../run/faults/scenario.ts";
@@ -99,20 +99,15 @@ export function fairerRun(trial: Trial, base: RunSpec, saved?: Failure): RunSpec
     saved !== undefined && isSameFailure(failure, saved);
   if (!failuresIn(trial).filter(isTimeout).some(isSaved)) return withMissingNode(trial, base);
   if (isMild(spec, pairCalls(history, spec.nodes, spec.concurrency), base)) return undefined;
-  const mild = toMild(spec, base);
+  const run = lacksVoters(spec, base) ? onNodes(spec, base.nodes) : spec;
+  const plan = toMild(planFromHistory([], { ...run, faults: [] }), base);
+  const concurrency = Math.min(run.concurrency, maxClients(base) * run.nodes.length);
+  const mild = { ...run, ...plan.options, concurrency, scenario: toScenario(plan) };
   return Bun.deepEquals(mild, spec) ? undefined : mild;
 }
 
-/** Returns the same run with no more latency or clients than `base`, and with enough voters. */
-function toMild(original: RunSpec, base: RunSpec): RunSpec {
-  const run = lacksVoters(original, base) ? onNodes(original, base.nodes) : original;
-  const plan = withMildClients(planFromHistory([], { ...run, faults: [] }), base);
-  const concurrency = Math.min(run.concurrency, maxClients(base) * run.nodes.length);
-  return { ...run, ...mildLatency(run, base), concurrency, scenario: toScenario(plan) };
-}
-
-/** Merges the plan's clients, so that no node has more of them than in `base`. */
-export function withMildClients(plan: Plan, base: TestOptions): Plan {
+/** Lowers the plan's latency and merges its clients, so that it has no more of either than `base`. */
+export function toMild(plan: Plan, base: TestOptions): Plan {
   const count = maxClients(base);
   const clientsByNode = new Map<string, Map<string | number, string>>();
   const operations = plan.operations.map((operation, index) => {
@@ -120,7 +115,7 @@ export function withMildClients(plan: Plan, base: TestOptions): Plan {
     const client = clients.getOrInsert(operation.client ?? index, `p${clients.size % count}`);
     return { ...operation, client };
   });
-  return { ...plan, operations };
+  return withOptions({ ...plan, operations }, mildLatency(plan.options, base));
 }
 
 /**

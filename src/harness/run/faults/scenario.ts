@@ -440,6 +440,6 @@ function formatNames(names: Others): string {
   return names.map((name) => (PLAIN_NAME.test(name) ? name : JSON.stringify(name))).join(",");
 }
 
-export function sortByTime(scenario: Scenario): Scenario {
-  return scenario.toSorted((a, b) => a.atMs - b.atMs);
+export function sortByTime<Step extends { readonly atMs: number }>(steps: readonly Step[]): Step[] {
+  return steps.toSorted((a, b) => a.atMs - b.atMs);
 }
