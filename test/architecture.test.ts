@@ -27,6 +27,7 @@ const LAYERS: readonly string[] = [
   "harness/backends.ts",
   "harness/errors.ts",
   "harness/pool/",
+  "harness/journal/",
   "harness/plan/",
   "harness/triage/",
   "harness/explain/",

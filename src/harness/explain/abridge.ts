@@ -12,8 +12,9 @@ import {
   readsDuring,
   type Access,
 } from "./accesses.ts";
-import { isSentDuring, payloadOf, type Exchange } from "./exchanges.ts";
-import { historyTimeNs, type LinkedRun } from "./operations.ts";
+import { historyTimeNs } from "../journal/calls.ts";
+import { isSentDuring, payloadOf, type Exchange } from "../journal/exchanges.ts";
+import { type LinkedRun } from "./operations.ts";
 import { carries } from "./set-cause.ts";
 
 /** A possible row: a fault's `text`, identical exchanges, or a call whose request is unrecorded. */

@@ -1,7 +1,7 @@
 /** Reconstructs what the nodes read from and stored in Maelstrom's key-value services. */
 
 import { isService } from "../../node/services.ts";
-import { isError, isSentDuring, type Exchange } from "./exchanges.ts";
+import { isError, isSentDuring, type Exchange } from "../journal/exchanges.ts";
 
 /**
  * A service request that stored or read a key's value. Failed writes and failed cas requests do not

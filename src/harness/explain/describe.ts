@@ -13,7 +13,7 @@ import { type PacketContent } from "../run/network.ts";
 import { parseFirstValue, withExactNumbers } from "../run/wire.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { describeKeyRequest, show } from "../workloads/requests.ts";
-import { isError, payloadOf, type Exchange, type Message } from "./exchanges.ts";
+import { isError, payloadOf, type Exchange, type Message } from "../journal/exchanges.ts";
 
 const MAX_FIELDS_LENGTH = 48;
 

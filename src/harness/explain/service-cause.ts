@@ -10,7 +10,7 @@ import { excerpt, formatDuration, formatTimes } from "../history/text.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { show } from "../workloads/requests.ts";
 import { findAccesses, keyOf, latestByKey, readsDuring, type Access } from "./accesses.ts";
-import { isError, type Exchange } from "./exchanges.ts";
+import { isError, type Exchange } from "../journal/exchanges.ts";
 import { citedRequests, type LinkedRun } from "./operations.ts";
 
 export interface Cause {

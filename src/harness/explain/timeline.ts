@@ -11,9 +11,16 @@ import { type Trial } from "../pool/pool.ts";
 import { formatTime, type TimelineRow } from "../verdict/explanation.ts";
 import { abridge, findProof, type Entry } from "./abridge.ts";
 import { describeCall, describeExchanges } from "./describe.ts";
-import { isError, isSentDuring, payloadOf, type Exchange, type Message } from "./exchanges.ts";
+import { historyTimeNs } from "../journal/calls.ts";
+import {
+  isError,
+  isSentDuring,
+  payloadOf,
+  type Exchange,
+  type Message,
+} from "../journal/exchanges.ts";
 import { findFaultSteps } from "./faults.ts";
-import { citedRequests, historyTimeNs, type LinkedRun } from "./operations.ts";
+import { citedRequests, type LinkedRun } from "./operations.ts";
 
 /** The most rows in a timeline, unless the caller has less room. */
 export const MAX_ROWS = 26;

@@ -1,7 +1,7 @@
 /** Tests how a failure's cause is found in the nodes' requests to a key-value service. */
 
 import { describe, expect, test } from "bun:test";
-import { findExchanges } from "../../../src/harness/explain/exchanges.ts";
+import { findExchanges } from "../../../src/harness/journal/exchanges.ts";
 import { type LinkedRun } from "../../../src/harness/explain/operations.ts";
 import { serviceCause, type Cause } from "../../../src/harness/explain/service-cause.ts";
 import { type Call } from "../../../src/harness/history/calls.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { findExchanges } from "../../../src/harness/explain/exchanges.ts";
-import { deliver, type Sent } from "./journal.ts";
+import { findExchanges } from "../../../src/harness/journal/exchanges.ts";
+import { deliver, type Sent } from "../explain/journal.ts";
 
 /** For each exchange, the positions of its messages among those sent. */
 function pair(...messages: readonly Sent[]): readonly (readonly number[])[] {

@@ -1,0 +1,52 @@
+/** Links the operations in a run's history to its journal. */
+
+import { isClient } from "../../node/message.ts";
+import { pairCalls, type Call } from "../history/calls.ts";
+import { type Trial } from "../pool/pool.ts";
+import { getWorkload } from "../workloads/index.ts";
+import { type Exchange } from "./exchanges.ts";
+
+export interface LinkedCalls {
+  /** The calls that sent a request, in invocation order. */
+  readonly calls: readonly Call[];
+  readonly requests: ReadonlyMap<Call, Exchange>;
+}
+
+export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedCalls {
+  const { workload, nodes, concurrency } = trial.spec;
+  const { sendsNoRequest } = getWorkload(workload);
+  const calls = pairCalls(trial.history, nodes, concurrency)
+    .filter(({ invocation }) => !sendsNoRequest?.(invocation))
+    .toSorted((a, b) => a.invocation.index - b.invocation.index);
+  return { calls, requests: findRequests(trial, calls, exchanges) };
+}
+
+/** Converts a time in the journal to one in the history, rounding it as the history does. */
+export function historyTimeNs({ outcome }: Trial, timeMs: number): number {
+  return Math.round((timeMs - outcome.originMs) * 1e6);
+}
+
+/**
+ * Maps each call to its first request, if that was recorded. A client sends the request as soon as
+ * the call is invoked, so the requests are in the same order as `calls`, which is invocation order.
+ */
+function findRequests(
+  trial: Trial,
+  calls: readonly Call[],
+  exchanges: readonly Exchange[],
+): ReadonlyMap<Call, Exchange> {
+  const { messageTypes } = getWorkload(trial.spec.workload).requests;
+  const stacks = Map.groupBy(
+    exchanges.filter(({ request }) => isClient(request.src)).toReversed(),
+    ({ request }) => `${request.dest} ${request.content["type"]}`,
+  );
+  const requests = new Map<Call, Exchange>();
+  for (const call of calls) {
+    const { f, timeNs } = call.invocation;
+    const stack = stacks.get(`${call.node} ${messageTypes?.[f]?.[0] ?? f}`) ?? [];
+    let next = stack.pop();
+    while (next && historyTimeNs(trial, next.request.timeMs) < timeNs) next = stack.pop();
+    if (next !== undefined) requests.set(call, next);
+  }
+  return requests;
+}
