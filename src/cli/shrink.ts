@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { toExperiment } from "../play/experiment.ts";
 import { formatFragment } from "../play/url-fragment.ts";
-import { printable, shellQuote } from "../harness/history/text.ts";
-import { reproduceShrunk, reproduceTest } from "../harness/fuzz/reproduce.ts";
+import { printable, shellQuote, toSentence } from "../harness/history/text.ts";
+import { reproduceShrunk } from "../harness/fuzz/reproduce.ts";
 import { openPool } from "../harness/pool/pool.ts";
 import { decidingFailures, failuresIn } from "../harness/triage/classify.ts";
 import { describeNoFailure, verdictWord } from "../harness/triage/naming.ts";
@@ -29,13 +29,14 @@ import {
 import { playArgGroups } from "./play/arguments.ts";
 import { formatCommandLine } from "./self.ts";
 import { storeTrial } from "./run/store.ts";
-import { directoryFor, saveFinding } from "./saved/files.ts";
+import { directoryFor } from "./saved/files.ts";
 import { keepFinding, type Kept } from "./saved/keep.ts";
+import { WEAK_EVIDENCE } from "./saved/output.ts";
 import { describeTest } from "./saved/select.ts";
 import { stdout, redraw, printErr, printOut } from "./terminal.ts";
 import { parseTestArgs } from "./spec/parse.ts";
 import { HISTORY_HELP, NO_SAVE_HELP } from "./spec/options.ts";
-import { formatReplayCommand, formatTestCommand } from "./spec/repeat.ts";
+import { formatTestCommand } from "./spec/repeat.ts";
 import { DEFAULT_STORE, type StoreOptions } from "./spec/settings.ts";
 import { WORKLOAD_FILE_HELP, workloadNameOrFile, workloadPath } from "./spec/workload.ts";
 import { wrap } from "./text.ts";
@@ -106,8 +107,13 @@ async function shrinkStoredRun(
         "then shrink the new run",
     );
   }
-  const failures = decidingFailures(failuresIn(check));
-  if (failures.length === 0) {
+  // It is normal for one type of request to block during a fault.
+  const failures = decidingFailures(failuresIn(check)).filter(
+    ({ silence, isOverlooked }) =>
+      !(isOverlooked && silence?.f !== undefined && silence.isUnderFaults),
+  );
+  const [failure] = failures;
+  if (failure === undefined) {
     printOut(wrap(`Nothing to shrink: ${describeNoFailure(check)}`));
     return ExitCode.valid;
   }
@@ -128,7 +134,7 @@ async function shrinkStoredRun(
   const store = { ...output.store, historyFormat };
   if (!("plan" in result)) {
     printOut(wrap(result.text));
-    if (result.proven && savesFinding) saveOriginal(result.proven, spec, store, originalCwd);
+    if (result.reason !== "interrupted") printOut(`\n${wrap(describeOriginal(failure, spec))}`);
     return signal.reason ?? ExitCode.unknown;
   }
   const { title, summary, paragraphs } = result;
@@ -161,7 +167,7 @@ function keep(shrunk: Shrunk, test: RunSpec, store: StoreOptions, savesFinding: 
   if (status === "dismissed") {
     note("the run is not saved, because a replay would put this failure down to slowness");
     const reproduce = formatTestCommand(trial, store);
-    return { savedPath: undefined, runPath: storeTrial(trial, store), reproduce };
+    return { savedPath: undefined, runPath: storeTrial(trial, store), reproduce, isRare: false };
   }
   const foundWith = describeTest({ spec: test, values: new Map() });
   return keepFinding({ ...reproduceShrunk(shrunk, test), foundWith }, trial, {
@@ -173,17 +179,9 @@ function keep(shrunk: Shrunk, test: RunSpec, store: StoreOptions, savesFinding: 
   });
 }
 
-function saveOriginal(
-  failure: Failure,
-  test: RunSpec,
-  store: StoreOptions,
-  originalCwd: string,
-): void {
-  const foundWith = describeTest({ spec: test, values: new Map() });
-  const savedPath = saveFinding({ ...reproduceTest(test, failure), foundWith }, directoryFor(test));
-  const reproduce = formatReplayCommand(savedPath, withClock(test, "real"), store, undefined);
-  printOut(`\n${wrap(`The original run proves a bug by itself: ${printable(failure.text)}`)}`);
-  printKept({ savedPath, runPath: undefined, reproduce }, originalCwd);
+function describeOriginal({ text }: Failure, { nodes }: RunSpec): string {
+  const [symptom = ""] = text.split("\n");
+  return `Nothing was saved. The test reported: ${toSentence(printable(symptom).replace(/:$/u, ""), nodes)}`;
 }
 
 function progress(text: string): void {
@@ -204,7 +202,8 @@ function printKept(kept: Kept, originalCwd: string): void {
     const relativePath = relative(originalCwd, resolve(path));
     return relativePath.startsWith("..") ? resolve(path) : relativePath;
   };
-  const { savedPath, runPath, reproduce } = kept;
+  const { savedPath, runPath, reproduce, isRare } = kept;
+  if (isRare) printOut(`\n${WEAK_EVIDENCE}`);
   printOut("");
   if (savedPath !== undefined) printOut(`Saved:     ${show(savedPath)}`);
   printOut(`Reproduce: ${cdPrefix(originalCwd)}${reproduce}`);

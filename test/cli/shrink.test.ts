@@ -50,7 +50,7 @@ test("suggests a larger --time if the search runs out of time, and exits on SIGT
   const { exitCode, stdout } = await runEddy("", ["shrink", "--real-time", "--time", "1", store]);
   expect(exitCode).toBe(2);
   expect(stdout.replaceAll("\n", " ")).toMatch(
-    /^No smaller run failed in the same way \(.*\)\. Use --time 5 for a longer search\. $/u,
+    /^No smaller run failed in the same way \(.*\)\. Use --time 5 for a longer search\. +Nothing was saved\. The test reported: n0 is missing value 0\. $/u,
   );
   const child = Bun.spawn([executable(), "shrink", "--real-time", "--no-save", store], {
     stdout: "ignore",

@@ -8,7 +8,7 @@ import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.
 import { startRecording } from "../../src/harness/run/recording.ts";
 import { type Outcome } from "../../src/harness/run/outcome.ts";
 import { type SimulationEnvironment } from "../../src/harness/simulate.ts";
-import { withClock, type RunSpec } from "../../src/harness/spec.ts";
+import { withClock, type ClockKind, type RunSpec } from "../../src/harness/spec.ts";
 import { checkOptions, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 
 /** Runs a test in virtual time, without checking it. */
@@ -45,24 +45,30 @@ export function inProcessPool(
   { hasRealTime = false, onTrial }: PoolSetup = {},
 ): Pool {
   let queue: Promise<unknown> = Promise.resolve();
+  let clock: ClockKind = "virtual";
   return {
-    clock: "virtual",
+    get clock() {
+      return clock;
+    },
     capacity: 1,
     hasRealTime,
     async run(spec, signal, options = {}) {
-      const clock = options.isRealTime && hasRealTime ? "real" : "virtual";
-      queueMicrotask(() => options.onStart?.(clock));
+      const own = options.isRealTime && hasRealTime ? "real" : clock;
+      queueMicrotask(() => options.onStart?.(own));
       const node = await chooseNode(options);
       // Queue the runs, because only one simulation can run in this process at a time.
       const next = queue.then(async () => {
         if (signal.aborted) return undefined;
-        const trial = await runTrial(withClock(spec, clock), node);
+        const trial = await runTrial(withClock(spec, own), node);
         if (signal.aborted) return undefined;
         onTrial?.(trial);
         return trial;
       });
       queue = next;
       return next;
+    },
+    fallBack() {
+      if (hasRealTime) clock = "real";
     },
     async [Symbol.asyncDispose]() {
       await queue;

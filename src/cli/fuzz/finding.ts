@@ -11,9 +11,8 @@ import { REAL_TIME_TEXTS } from "../../harness/shrink/shrink.ts";
 import { type RunSpec } from "../../harness/spec.ts";
 import { reportPath } from "../../harness/store/run-reader.ts";
 import { type Finding } from "../../harness/triage/confirm.ts";
-import { isSilence } from "../../harness/triage/hangs.ts";
+import { EXTENSION_SECONDS } from "../../harness/triage/extend.ts";
 import { verdictWord } from "../../harness/triage/naming.ts";
-import { SILENCE_SECONDS } from "../../harness/triage/wait.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
@@ -54,12 +53,19 @@ function headline(conclusion: Conclusion): string {
 
 function explain(conclusion: Conclusion, { space }: Context): readonly string[] {
   const { finding, shrunk, realTime } = conclusion;
-  const { failure, status, runNumber, curedAfterSeconds } = finding;
+  const { status, runNumber, curedAfterSeconds } = finding;
+  const { silence, isLost } = (shrunk ?? finding).failure;
   const { spec } = finding.trial;
   const paragraphs = [...describeFailure(conclusion)];
-  if (isSilence(failure, spec.workload)) {
+  if (silence !== undefined) {
     paragraphs.push(
-      `In a rerun, the silence lasted through ${SILENCE_SECONDS} s of further requests without faults.`,
+      `In a rerun, the silence lasted through ${EXTENSION_SECONDS} s of further requests without faults.`,
+    );
+  }
+  if (isLost === true) {
+    paragraphs.push(
+      `In a rerun, a request still had no reply after ${EXTENSION_SECONDS} s more without faults, ` +
+        "added latency or new requests.",
     );
   }
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
@@ -73,7 +79,7 @@ function explain(conclusion: Conclusion, { space }: Context): readonly string[] 
   if (status === "slow") {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
-        `${spec.recoverySeconds} s, but had after ${curedAfterSeconds} s. No other failure was confirmed.`,
+        `${spec.recoverySeconds} s. In a rerun, they had after ${curedAfterSeconds} s. No other failure was confirmed.`,
     );
   }
   const conditions = conditionsOf(conclusion, space.base);

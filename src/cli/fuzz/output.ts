@@ -4,6 +4,8 @@ import { type Suspect } from "../../harness/triage/confirm.ts";
 import { isTooShortForLongPartition } from "../../harness/fuzz/basics.ts";
 import { type SearchSpace } from "../../harness/fuzz/space.ts";
 import { countOperations, isUnchecked } from "../../harness/fuzz/coverage.ts";
+import { type Dismissal } from "../../harness/fuzz/dismissals.ts";
+import { type Undecided } from "../../harness/fuzz/search.ts";
 import { type FuzzResult } from "../../harness/fuzz/fuzz.ts";
 import { suggestSeconds } from "../../harness/fuzz/gaps.ts";
 import { mayBeDueToSharedFiles } from "../../harness/triage/suspects.ts";
@@ -11,6 +13,7 @@ import { formatList, pluralize } from "../../harness/history/text.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { ExitCode } from "../exit.ts";
 import { formatTestCommand } from "../spec/repeat.ts";
+import { type StoreOptions } from "../spec/settings.ts";
 import { type Stream } from "../terminal.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
@@ -47,7 +50,8 @@ export function printResult(out: Stream, result: FuzzReport): void {
 }
 
 function printCoverage(out: Stream, result: FuzzReport): void {
-  const { command, coverage, realTimeRunCount, searchMs, undecided, signalExitCode } = result;
+  const { command, coverage, realTimeRunCount, searchMs, signalExitCode } = result;
+  const { undecided, dismissals } = result;
   const effort = `${pluralize(coverage.runCount, "run")} in ${Math.round(searchMs / 1000)} s`;
   const clocks =
     realTimeRunCount === coverage.runCount
@@ -69,12 +73,33 @@ function printCoverage(out: Stream, result: FuzzReport): void {
   const caveats = describeCaveats(result);
   if (caveats.length > 0) out.print(wrap(caveats.join(" ")));
   out.print(`\n${formatTable(coverage.describe(), 11)}`);
+  if (dismissals.length > 0) out.print(`\n${wrap(describeDismissals(dismissals))}`);
   if (undecided === undefined) return;
-  const { runNumber, failure, trial } = undecided;
+  const { runNumber, failure } = undecided;
   out.print(`\n${wrap(`Run ${runNumber} failed, but was not confirmed: ${failure.text}`)}`);
-  if (mayBeDueToSharedFiles(trial, failure)) out.print(`\n${wrap(SHARED_FILES_ADVICE)}\n`);
-  out.print(`Repeat: ${formatTestCommand(trial, command.output.store)}`);
+  printAdvice(out, undecided, command.output.store);
 }
+
+/** Example: "Dismissed 12 suspected failures (hang ×11, lost value ×1), 9 without a rerun." */
+function describeDismissals(dismissals: readonly Dismissal[]): string {
+  const groups = Map.groupBy(dismissals, ({ title }) => title);
+  const kinds = [...groups].map(([title, { length }]) => `${title} ×${length}`).join(", ");
+  const skippedCount = dismissals.filter(({ wasSkipped }) => wasSkipped).length;
+  const skipped = skippedCount > 0 ? `, ${skippedCount} without a rerun` : "";
+  return `Dismissed ${pluralize(dismissals.length, "suspected failure")} (${kinds})${skipped}.`;
+}
+
+/** Says how to look into a failure that was not confirmed. */
+export function printAdvice(out: Stream, undecided: Undecided, store: StoreOptions): void {
+  const { trial, failure, isVirtualOnly } = undecided;
+  if (isVirtualOnly === true) out.print(`\n${wrap(VIRTUAL_ONLY_ADVICE)}\n`);
+  if (mayBeDueToSharedFiles(trial, failure)) out.print(`\n${wrap(SHARED_FILES_ADVICE)}\n`);
+  out.print(`Repeat: ${formatTestCommand(trial, store)}`);
+}
+
+const VIRTUAL_ONLY_ADVICE =
+  "The timeout outlasted a longer wait in virtual time, but a rerun in real time passed. The " +
+  "cause may be a race in the node, or virtual time itself. To search without it, use --real-time.";
 
 const SHARED_FILES_ADVICE =
   "Other runs were in progress at the time. If the node keeps files, those runs may have used the " +
@@ -158,6 +183,7 @@ export function toJson(result: FuzzReport): object {
       "run-count": coverage.runCount,
       "real-time-run-count": realTimeRunCount,
       "unchecked-run-count": coverage.uncheckedCount,
+      "dismissed-count": result.dismissals.length,
       "search-ms": Math.round(searchMs),
       varied: coverage,
       "not-covered": gaps.map(({ name }) => name),

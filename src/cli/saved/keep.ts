@@ -1,5 +1,6 @@
 /** Saves and stores the finding of a command, and tells the user how to replay it. */
 
+import { mayBeRare } from "../../harness/fuzz/reproduce.ts";
 import { failedAtStartup } from "../../harness/triage/suspects.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { type RunSpec } from "../../harness/spec.ts";
@@ -7,6 +8,7 @@ import { formatReplayCommand, formatTestCommand } from "../spec/repeat.ts";
 import { type StoreOptions } from "../spec/settings.ts";
 import { saveFinding, storeFinding } from "./files.ts";
 import { type FindingFile } from "./format.ts";
+import { WEAK_EVIDENCE } from "./output.ts";
 
 export interface KeepOptions {
   /** The user's test, which supplies the node. */
@@ -26,6 +28,8 @@ export interface Kept {
   readonly runPath: string | undefined;
   /** The command that reproduces the finding. */
   readonly reproduce: string;
+  /** True if that command may well pass while the bug is present. */
+  readonly isRare: boolean;
 }
 
 /** A finding that has a `path` was read from that file, and is not saved again. */
@@ -52,11 +56,16 @@ export function keepFinding(
     path === undefined
       ? formatTestCommand(finding, store)
       : formatReplayCommand(path, test, store, jobs);
-  return { savedPath, runPath: stored?.runPath, reproduce };
+  return { savedPath, runPath: stored?.runPath, reproduce, isRare: mayBeRare(finding) };
 }
 
-export function formatKept({ savedPath, reproduce }: Kept): string {
-  return `${savedPath === undefined ? "" : `Saved: ${savedPath}\n`}Reproduce: ${reproduce}`;
+export function formatKept({ savedPath, reproduce, isRare }: Kept): string {
+  const lines = [
+    savedPath && `Saved: ${savedPath}`,
+    `Reproduce: ${reproduce}`,
+    isRare && WEAK_EVIDENCE,
+  ];
+  return lines.filter(Boolean).join("\n");
 }
 
 export function keptToJson({ savedPath, runPath, reproduce }: Kept): object {

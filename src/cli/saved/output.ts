@@ -1,6 +1,7 @@
 /** Presents the replay of a saved finding as text, as JSON and as an exit code. */
 
 import { isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
+import { mayBeRare } from "../../harness/fuzz/reproduce.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { SLOW_TITLE } from "../../harness/triage/naming.ts";
 import { ExitCode } from "../exit.ts";
@@ -21,16 +22,21 @@ export function toValidity(exitCode: number): boolean | "unknown" | null {
   return ({ 0: true, 1: false, 2: "unknown" } as const)[exitCode] ?? null;
 }
 
-/** One line, such as "Replayed FILE: passed (8 runs in real time)". */
+export const WEAK_EVIDENCE =
+  "This failure may be rare, so a replay that passes is weak evidence of a fix.";
+
+/** For example, "Replayed FILE: passed (8 runs in real time)". */
 export function describeReplay(replay: Replay): string {
   const { saved, clocks, dismissedCount } = replay;
   const used = [...new Set(clocks)];
   const details = [
     pluralize(clocks.length, "run") + (used.length > 0 ? ` in ${used.join(" and ")} time` : ""),
     used.some((clock) => clock !== saved.spec.clock) && `saved in ${saved.spec.clock} time`,
-    dismissedCount > 0 && `${pluralize(dismissedCount, "failure")} did not recur in a rerun`,
+    dismissedCount > 0 && `${pluralize(dismissedCount, "suspected failure")} dismissed`,
   ];
-  return `Replayed ${saved.path}: ${describeResult(replay)} (${details.filter(Boolean).join("; ")})`;
+  const line = `Replayed ${saved.path}: ${describeResult(replay)} (${details.filter(Boolean).join("; ")})`;
+  const isWeak = mayBeRare(saved) && replayExitCode(replay) === ExitCode.valid;
+  return isWeak ? `${line}\n${WEAK_EVIDENCE}` : line;
 }
 
 function describeResult(replay: Replay): string {

@@ -4,15 +4,17 @@ import { replayFinding, type Replay } from "../../harness/fuzz/replay.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { openPool } from "../../harness/pool/pool.ts";
 import { reportPath } from "../../harness/store/run-reader.ts";
+import { mayBeAboutConvergence } from "../../harness/triage/wait.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding } from "../fuzz/finding.ts";
+import { printAdvice } from "../fuzz/output.ts";
 import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
 import { CLOSING_LINES } from "../run/maelstrom-output.ts";
 import { rejectUnservedWorkload } from "../spec/examples.ts";
 import { buildTestCommand, NODE_NAME_OPTIONS, type CommandLine } from "../spec/parse.ts";
-import { formatReplayCommand, formatTestCommand } from "../spec/repeat.ts";
+import { formatReplayCommand } from "../spec/repeat.ts";
 import { type TestCommand } from "../spec/settings.ts";
 import {
   openInBrowser,
@@ -73,12 +75,15 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
   for (const finding of findings) {
     if (signal.aborted) break;
     redraw(`Replaying ${finding.path}`);
-    await using pool = await openPool(finding.spec, {
+    const { spec, failure } = finding;
+    const isReal = spec.clock === "real" && !values.has("virtual");
+    await using pool = await openPool(spec, {
       isVirtualOnly: values.has("virtual"),
-      isRealTime: finding.spec.clock === "real" && !values.has("virtual"),
+      // Virtual time can still tell slow convergence from a loss.
+      isRealTime: isReal && !mayBeAboutConvergence(failure),
       jobs,
       signal,
-      onFallback: note,
+      onFallback: (text) => void (isReal || note(text)),
       onWarning: note,
     });
     const replay = await replayFinding(finding, pool, signal, { ...runCount, jobs }).finally(() =>
@@ -120,7 +125,8 @@ function report(
   if (conclusion === undefined) {
     if (undecided !== undefined) {
       out.print(wrap(undecided.failure.text));
-      out.print(`Repeat: ${formatTestCommand(undecided.trial, store)}\n`);
+      printAdvice(out, undecided, store);
+      out.print("");
     }
     return { ...result, runPath: undefined, json: { ...replayToJson(replay), finding: null } };
   }

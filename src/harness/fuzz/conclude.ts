@@ -49,7 +49,8 @@ export function startShrinking(
   if (signal.aborted || seconds < MIN_SHRINK_SECONDS || failedAtStartup(trial)) {
     return { suspect, shrunk: Promise.resolve(undefined), deadline: signal };
   }
-  const failures = failuresIn(trial).filter((other) => isSameFailure(failure, other));
+  const alike = failuresIn(trial).filter((other) => isSameFailure(failure, other));
+  const failures = failure.isLost === true ? [failure] : alike;
   const result = shrink({ ...trial, failures }, { ...context, seconds, progress });
   const shrunk = result.then((found) => ("plan" in found ? found : undefined));
   return { suspect, shrunk, deadline: abortAfter(seconds * 1000, signal) };

@@ -121,6 +121,7 @@ function exclusively(pool: Pool): Pool {
     capacity: pool.capacity,
     hasRealTime: true,
     run: (spec, signal, options) => pool.run(spec, signal, { ...options, isExclusive: true }),
+    fallBack: (reason) => pool.fallBack(reason),
     [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
   };
 }

@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from "../../node/errors.ts";
+import { type ExplainedRun } from "../explain/explain.ts";
 import { getItems, Keyword } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
@@ -11,14 +12,15 @@ import { findErrorCode } from "../run/clients.ts";
 import { startsFault } from "../run/faults/scenario.ts";
 import { isSameFailure } from "../triage/classify.ts";
 import { type ClockKind, type RunSpec } from "../spec.ts";
-import { fairerRun } from "../triage/mild.ts";
-import { canOverlap, realTimeSeeds, type RerunContext } from "../triage/rerun.ts";
-import { mayNeedWait, mayRecover, waitInCopies, type WaitResult } from "../triage/wait.ts";
+import { withMissingNode } from "../triage/mild.ts";
+import { canOverlap, realTimeSeeds, type RerunContext, type WaitResult } from "../triage/rerun.ts";
+import { mayNeedWait, mayRecover, waitInCopies } from "../triage/wait.ts";
 import { seedsFrom } from "../plan/plan.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { explainSuspect, withoutShrinking, type Conclusion } from "./conclude.ts";
-import { confirm, type ConfirmOptions, type Finding, type Suspect } from "../triage/confirm.ts";
+import { type ConfirmOptions, type Finding, type Suspect } from "../triage/confirm.ts";
 import { isUnchecked } from "./coverage.ts";
+import { Examiner, isSaved } from "./examiner.ts";
 import { type Reproduction } from "./reproduce.ts";
 import { type FuzzOptions } from "./space.ts";
 import { failedAtStartup, mayBeDueToSharedFiles, suspectsIn } from "../triage/suspects.ts";
@@ -34,7 +36,7 @@ export interface Judgement {
   readonly conclusion: Conclusion | undefined;
   /** A failure that was neither confirmed nor dismissed. */
   readonly undecided: Suspect | undefined;
-  /** The number of failures that did not recur, and that a busy machine explains. */
+  /** The number of failures that were cleared, or that did not recur and are not the saved one. */
   readonly dismissedCount: number;
   /** The clock of each run that finished. */
   readonly clocks: readonly ClockKind[];
@@ -54,12 +56,26 @@ export async function judge(
   signal: AbortSignal,
   options: ReplayOptions = {},
 ): Promise<Judgement> {
-  const judgement = await judgeRuns(spec, pool, signal, options, false);
-  const { finding, undecided } = judgement;
-  if (finding !== undefined || undecided === undefined || signal.aborted) return judgement;
+  const first = await judgeRuns(spec, pool, signal, options, false);
+  const { finding, undecided } = first;
+  if (finding !== undefined || undecided === undefined || signal.aborted) return first;
+  if (!mayBeDueToSharedFiles(undecided.trial, undecided.failure)) return first;
   // The runs may have failed only because they overlapped, so start again, one run at a time.
-  const mayHaveClashed = mayBeDueToSharedFiles(undecided.trial, undecided.failure);
-  return mayHaveClashed ? judgeRuns(spec, pool, signal, options, true) : judgement;
+  const alone = await judgeRuns(spec, pool, signal, options, true);
+  return isSaved(undecided.failure, options.failure && toFailure(options.failure))
+    ? combine(first, alone)
+    : alone;
+}
+
+/** Later runs can confirm a failure, but do not erase the doubt that earlier ones left. */
+function combine(earlier: Judgement, later: Judgement): Judgement {
+  if (later.finding !== undefined) return later;
+  return {
+    ...later,
+    undecided: earlier.undecided ?? later.undecided,
+    dismissedCount: earlier.dismissedCount + later.dismissedCount,
+    clocks: [...earlier.clocks, ...later.clocks],
+  };
 }
 
 async function judgeRuns(
@@ -82,11 +98,10 @@ async function judgeRuns(
     pool.run({ ...spec, seed }, context.signal, { isRealTime, isExclusive }),
   );
   const started: Promise<unknown>[] = [Promise.allSettled([...runs, wait])];
+  const examiner = new Examiner(expected, context);
   const clocks: ClockKind[] = [];
   let conclusion: Conclusion | undefined;
-  let undecided: Suspect | undefined;
-  let fairer: RunSpec | undefined;
-  let dismissedCount = 0;
+  let larger: RunSpec | undefined;
   let checkedCount = 0;
   let wasServed = false;
   try {
@@ -94,41 +109,40 @@ async function judgeRuns(
     for (const run of runs) {
       const trial = await run;
       if (trial === undefined) break;
-      const suspects = suspectsIn(trial, base);
-      const saved = suspects.find((other) => isExpected(other, expected));
-      fairer = saved === undefined ? fairerRun(trial, base, expected) : undefined;
-      if (fairer !== undefined) break;
+      larger = withMissingNode(trial, base);
+      if (larger !== undefined) break;
       if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
       if (!isUnchecked(trial)) checkedCount++;
       wasServed ||= trial.history.some(isServed);
-      const failure = saved ?? suspects[0];
-      if (failure === undefined) continue;
-      const isSaved = expected !== undefined && saved !== undefined;
-      const suspect = { runNumber, trial, failure, isSaved };
-      const isFirst = overlaps && isSaved && undecided === undefined && dismissedCount === 0;
-      const explaining = isFirst ? explainSuspect(suspect, { ...context, signal }) : undefined;
-      started.push(Promise.allSettled([explaining]));
-      const others = runs.slice(0, MIN_REAL_TIME_RUNS).filter((other) => other !== run);
-      const known = isFirst ? await gatherEvidence(suspect, others, wait, context) : {};
-      const confirmation = await confirm(suspect, context, known);
-      if (typeof confirmation === "object") {
+      let explaining: Promise<ExplainedRun | undefined> | undefined;
+      const finding = await examiner.examine(runNumber, trial, async (suspect) => {
+        const isFirst = examiner.undecided === undefined && examiner.dismissedCount === 0;
+        explaining = undefined;
+        if (!(overlaps && isFirst && isSaved(suspect.failure, expected))) return {};
+        explaining = explainSuspect(suspect, { ...context, signal });
+        started.push(Promise.allSettled([explaining]));
+        const others = runs.slice(0, MIN_REAL_TIME_RUNS).filter((other) => other !== run);
+        return gatherEvidence(suspect, others, wait, context);
+      });
+      if (finding !== undefined) {
         over.abort();
-        conclusion = await withoutShrinking(confirmation, { ...context, signal }, explaining);
+        conclusion = await withoutShrinking(finding, { ...context, signal }, explaining);
         break;
       }
-      if (confirmation === "false-alarm" && !signal.aborted) dismissedCount++;
-      else undecided ??= suspect;
-      if (mayBeDueToSharedFiles(trial, failure)) break;
+      if (examiner.hasClashed) break;
     }
   } finally {
     over.abort();
     await Promise.all(started);
   }
-  if (fairer !== undefined) return judgeRuns(fairer, pool, signal, options, isExclusive);
   const finding = conclusion?.finding;
+  const { undecided, dismissedCount } = examiner;
   const isComplete = finding !== undefined || (checkedCount === runCount && !signal.aborted);
-  return { finding, conclusion, undecided, dismissedCount, clocks, wasServed, isComplete };
+  const result = { finding, conclusion, undecided, dismissedCount, clocks, wasServed, isComplete };
+  const next = larger ?? (finding === undefined && isComplete ? examiner.milder : undefined);
+  if (next === undefined) return result;
+  return combine(result, await judgeRuns(next, pool, signal, options, isExclusive));
 }
 
 /** What the replay's other runs, and its longer wait, show about a suspect. */
@@ -161,10 +175,6 @@ function usesRealTime({ clock }: RunSpec, pool: Pool): boolean {
 
 function toFailure(saved: Reproduction["failure"]): Failure {
   return { ...saved, text: "", atFault: [], proof: [] };
-}
-
-function isExpected(failure: Failure, expected: Failure | undefined): boolean {
-  return expected === undefined || isSameFailure(failure, expected);
 }
 
 /** A reproduction that was read from a file. */
@@ -202,7 +212,7 @@ export async function replayFinding(
   const conclusion = judgement.conclusion && {
     ...judgement.conclusion,
     saved,
-    isExpected: isExpected(judgement.conclusion.finding.failure, toFailure(saved.failure)),
+    isExpected: isSaved(judgement.conclusion.finding.failure, toFailure(saved.failure)),
   };
   return { ...judgement, saved, conclusion };
 }

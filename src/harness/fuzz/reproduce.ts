@@ -63,14 +63,12 @@ export function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
   return isRare && finding.isReliable === true;
 }
 
-/** The reproduction of a test's own run, whose failure proves a bug but has not recurred. */
-export function reproduceTest(spec: RunSpec, failure: Failure): Reproduction {
-  return {
-    spec,
-    base: spec,
-    failure,
-    runCount: runCountFor(spec.clock, true, ASSUMED_RERUNS.rare),
-  };
+/** A failure that needs this many runs may well survive them all. */
+const RARE_RUN_COUNT = 30;
+
+/** True if a replay that passes is weak evidence of a fix. */
+export function mayBeRare({ runCount }: Reproduction): boolean {
+  return runCount >= RARE_RUN_COUNT;
 }
 
 /**

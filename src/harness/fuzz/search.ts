@@ -6,14 +6,16 @@
  */
 
 import { type Pool, type Trial } from "../pool/pool.ts";
-import { type FailureKind } from "../workloads/failure.ts";
+import { type Failure, type FailureKind } from "../workloads/failure.ts";
 import { isSameFailure } from "../triage/classify.ts";
 import { minDurationMs } from "../plan/plan.ts";
 import { type ClockKind, type RunSpec } from "../spec.ts";
 import {
   classifyUnrepeated,
   confirm,
+  isDismissed,
   rankOf,
+  type Confirmation,
   type Finding,
   type Suspect,
 } from "../triage/confirm.ts";
@@ -22,10 +24,17 @@ import { canOverlap, type RerunContext } from "../triage/rerun.ts";
 import { withLongRecovery } from "../triage/recovery.ts";
 import { type Basic } from "./basics.ts";
 import { Coverage } from "./coverage.ts";
+import { Dismissals, type Dismissal } from "./dismissals.ts";
 import { findGaps, type Gap } from "./gaps.ts";
 import { Schedule, type ScheduledRun } from "./schedule.ts";
 import { maxRateOf, type FuzzOptions } from "./space.ts";
-import { dependsOnSpeed, failedAtStartup, suspectsIn } from "../triage/suspects.ts";
+import {
+  dependsOnSpeed,
+  failedAtStartup,
+  mustOutlastWait,
+  suspectsIn,
+  variantOf,
+} from "../triage/suspects.ts";
 
 /** The extra time allowed for confirming and shrinking after the time budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
@@ -65,11 +74,16 @@ const BATCH_SIZE = 3;
 /** When suspects are ranked by cost, each history entry counts as this much extra run time. */
 const COST_PER_ENTRY_MS = 50;
 
-/**
- * A cluster that elects a leader is often silent at the end of a short run, and each check takes a
- * long run. After each false alarm, the search therefore skips twice as many silences, up to this many.
- */
-const MAX_SKIPPED_SILENCES = 32;
+/** A suspect, and the other suspects of its run, which are next if it is dismissed. */
+interface Lead extends Suspect {
+  readonly others: readonly Failure[];
+}
+
+/** A failure that the search has neither confirmed nor dismissed. */
+export interface Undecided extends Suspect {
+  /** True if it lasted in virtual time, and real time has not confirmed it. */
+  readonly isVirtualOnly?: boolean;
+}
 
 export interface SearchObserver {
   /** Called for each generated run that finishes. */
@@ -86,8 +100,8 @@ export interface SearchResult {
   readonly realTimeRunCount: number;
   /** The failure to report, if one was found. */
   readonly finding: Finding | undefined;
-  /** A failure that the search has neither confirmed nor dismissed, if there is one. */
-  readonly undecided: Suspect | undefined;
+  readonly undecided: Undecided | undefined;
+  readonly dismissals: readonly Dismissal[];
   /** The basics that the search has not covered. */
   readonly gaps: readonly Gap[];
   /** True if `maxRuns` leaves out the base test. */
@@ -104,7 +118,7 @@ export class Search {
   /** The most serious finding so far. */
   finding: Finding | undefined;
   /** The first failure that was rerun without being either confirmed or dismissed. */
-  inconclusive: Suspect | undefined;
+  inconclusive: Undecided | undefined;
 
   readonly #options: FuzzOptions;
   readonly #pool: Pool;
@@ -123,21 +137,20 @@ export class Search {
    */
   readonly #batches = new Map<FailureKind, readonly Suspect[]>();
   /** The suspects that are waiting to be confirmed, by kind. Only the cheapest few are kept. */
-  readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
+  readonly #backlog = new Map<FailureKind, readonly Lead[]>();
   /**
    * The kinds of failure for which the search has already stopped the other runs, only to find that
    * it could not confirm the failure. The next suspect of such a kind is first rerun alongside the
    * other runs. Those runs are stopped only if that rerun fails too.
    */
   readonly #falseAlarms = new Set<FailureKind>();
+  readonly #dismissals = new Dismissals();
   readonly #startedClocks = new Set<ClockKind>();
   readonly #finishedClocks = new Set<ClockKind>();
   #uncovered: readonly Basic[];
   /** True once the nodes of any run have got through start-up. */
   #hasStarted = false;
   #failedStartCount = 0;
-  #dismissedSilenceCount = 0;
-  #silencesToSkip = 0;
   #isTimeUp = false;
   #taskCount = 0;
   #queuedCount = 0;
@@ -191,6 +204,7 @@ export class Search {
       realTimeRunCount,
       finding: isOccasional ? { ...finding, startup: "sometimes" } : finding,
       undecided: inconclusive ?? pending[0],
+      dismissals: this.#dismissals.all,
       gaps: findGaps(this.#options, this.#uncovered, coverage.runCount),
       skipsBaseTest: this.#schedule.basics
         .entries()
@@ -310,26 +324,31 @@ export class Search {
     this.#enforceBudget();
     if (trial.spec.clock === "real") this.realTimeRunCount++;
     const runNumber = index + 1;
-    const [failure] = suspectsIn(trial, space.base, maxRateOf(space));
-    const suspect = failure && { runNumber, trial, failure };
-    this.#observer.onTrial?.(runNumber, trial, suspect);
-    if (suspect === undefined) return;
-    if (this.#isOptional(suspect) && this.#silencesToSkip-- > 0) return;
-    // Confirming can take long, and the next run may have been waiting only for this one.
-    this.#fill();
-    await this.#investigate(suspect);
+    const failures = suspectsIn(trial, space.base, maxRateOf(space));
+    const [failure] = failures;
+    this.#observer.onTrial?.(runNumber, trial, failure && { runNumber, trial, failure });
+    this.#pursue({ runNumber, trial }, failures);
   }
 
-  /** True for a silence that may be skipped. See `MAX_SKIPPED_SILENCES`. */
+  /** Investigates the first of a run's suspects that is not skipped. */
+  #pursue(run: Omit<Suspect, "failure">, [failure, ...rest]: readonly Failure[]): void {
+    if (failure === undefined) return;
+    const others = rest.filter((other) => variantOf(other) !== variantOf(failure));
+    const lead = { ...run, failure, others };
+    if (this.#isOptional(lead) && this.#dismissals.trySkip(failure)) this.#pursue(run, others);
+    else this.#spawn(this.#investigate(lead));
+  }
+
+  /** True for a suspect that may be skipped after a false alarm. */
   #isOptional({ failure, runNumber }: Suspect): boolean {
-    return failure.type === "no-reply" && !this.#schedule.basics.has(runNumber - 1);
+    return mustOutlastWait(failure) && !this.#schedule.basics.has(runNumber - 1);
   }
 
   /**
    * Adds a suspect to the backlog, and confirms the backlog in batches. For each kind of failure,
    * only one batch is confirmed at a time.
    */
-  async #investigate(suspect: Suspect): Promise<void> {
+  async #investigate(suspect: Lead): Promise<void> {
     const { kind } = suspect.failure;
     const { signal } = this.#end;
     if (signal.aborted) return;
@@ -338,7 +357,9 @@ export class Search {
     // The basics count as covered, so their suspects must not give way to cheaper ones.
     const isKept = ({ runNumber }: Suspect, rank: number): boolean =>
       rank < BATCH_SIZE || this.#schedule.basics.has(runNumber - 1);
-    this.#backlog.set(kind, ranked.filter(isKept));
+    const kept = ranked.filter(isKept);
+    for (const lead of ranked) if (!kept.includes(lead)) this.#dismissals.skip(lead.failure);
+    this.#backlog.set(kind, kept);
     if (this.#batches.has(kind)) return;
 
     this.#batches.set(kind, []);
@@ -360,7 +381,7 @@ export class Search {
    * has only one suspect, because concurrent reruns could slow each other down enough to cause that
    * failure.
    */
-  #takeBatch(kind: FailureKind): readonly Suspect[] {
+  #takeBatch(kind: FailureKind): readonly Lead[] {
     const waiting = this.#backlog.get(kind) ?? [];
     const size = waiting.some(({ failure }) => dependsOnSpeed(failure)) ? 1 : waiting.length;
     if (size < waiting.length) this.#backlog.set(kind, waiting.slice(size));
@@ -376,7 +397,7 @@ export class Search {
     return !this.#budget.signal.aborted || this.finding === undefined;
   }
 
-  async #confirmBatch(batch: readonly Suspect[]): Promise<void> {
+  async #confirmBatch(batch: readonly Lead[]): Promise<void> {
     const { space, jobs } = this.#options;
     const context = { base: space.base, jobs, pool: this.#pool, signal: this.#end.signal };
     const confirming = Promise.all(batch.map((next) => this.#confirm(next, context)));
@@ -394,7 +415,7 @@ export class Search {
     if (!(isConfirmed && isSameFailure(first.failure, finding.failure))) dismissed.abort();
   }
 
-  async #confirm(suspect: Suspect, context: RerunContext): Promise<void> {
+  async #confirm(suspect: Lead, context: RerunContext): Promise<void> {
     const { kind } = suspect.failure;
     const shouldScreenFirst = this.#falseAlarms.has(kind);
     const confirmation = await confirm(suspect, context, { shouldScreenFirst });
@@ -403,18 +424,33 @@ export class Search {
       this.#hasStarted ||= finding?.startup !== "always";
       if (this.#hasStarted) return;
     }
-    if (confirmation === "false-alarm" && suspect.failure.type === "no-reply") {
-      this.#silencesToSkip = Math.min(MAX_SKIPPED_SILENCES, 2 ** this.#dismissedSilenceCount++);
-      // No time is left for the long waits of those that would now be skipped.
-      const waiting = this.#backlog.get(kind) ?? [];
-      const isSkipped = (other: Suspect): boolean => this.#isOptional(other);
-      if (this.#isTimeUp && waiting.every(isSkipped)) this.#backlog.delete(kind);
-    }
+    if (isDismissed(confirmation) && !context.signal.aborted) this.#dismiss(suspect, confirmation);
     if (confirmation === "inconclusive") this.inconclusive ??= suspect;
+    if (confirmation === "virtual-only" && this.inconclusive?.isVirtualOnly !== true) {
+      this.inconclusive = { ...suspect, isVirtualOnly: true };
+      // The cause is either a race or the tracer, and only real time can tell which.
+      this.#pool.fallBack(
+        `run ${suspect.runNumber} had a lasting timeout in virtual time, but passed in real time`,
+      );
+    }
     if (rankOf(finding, context.base) > rankOf(this.finding, context.base)) this.finding = finding;
     if (finding?.status === "confirmed") this.#stop();
     else if (finding?.status === "slow" || !canStopOthersAgain(suspect))
       this.#falseAlarms.add(kind);
+  }
+
+  #dismiss(lead: Lead, confirmation: Confirmation): void {
+    const { failure } = lead;
+    this.#dismissals.record(lead, confirmation);
+    const waiting = this.#backlog.get(failure.kind) ?? [];
+    const isAlike = (other: Suspect): boolean =>
+      this.#isOptional(other) && variantOf(other.failure) === variantOf(failure);
+    // No time is left for more long waits of the same variant.
+    if (this.#isTimeUp && waiting.every(isAlike)) {
+      this.#backlog.delete(failure.kind);
+      for (const other of waiting) this.#dismissals.skip(other.failure);
+    }
+    this.#pursue(lead, lead.others);
   }
 }
 

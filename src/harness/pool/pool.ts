@@ -76,6 +76,11 @@ export interface Pool extends AsyncDisposable {
    * promise rejects only if the harness fails.
    */
   run(spec: RunSpec, signal: AbortSignal, options?: TrialOptions): Promise<Trial | undefined>;
+  /**
+   * Switches to real time for good, if the pool has it, and restarts the unfinished virtual runs.
+   * `reason` is a clause for the user.
+   */
+  fallBack(reason: string): void;
   /** Aborts every run, and resolves when no process or temporary file is left. */
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -187,7 +192,7 @@ class TrialPool implements Pool {
     } catch (error) {
       if (!(error instanceof VirtualTimeFailure)) throw error;
       if (!this.hasRealTime) throw new SpecError(error.message);
-      this.#fallBack(`virtual time is unavailable: ${error.reason}`);
+      this.fallBack(`virtual time is unavailable: ${error.reason}`);
     }
   }
 
@@ -290,7 +295,7 @@ class TrialPool implements Pool {
     } catch (error) {
       if (signal.aborted && error === signal.reason) return undefined;
       if (!(error instanceof VirtualTimeFailure && this.hasRealTime)) throw error;
-      this.#fallBack(`virtual time failed: ${error.reason}`);
+      this.fallBack(`virtual time failed: ${error.reason}`);
       return undefined;
     }
   }
@@ -304,12 +309,11 @@ class TrialPool implements Pool {
     // results from virtual time.
     const isUnderWay = !progress.isFinal && jobs.some(({ signal }) => !signal.aborted);
     if (isUnderWay && this.#race.isRealTimeFaster) {
-      this.#fallBack("virtual time takes too much CPU time with this node");
+      this.fallBack("virtual time takes too much CPU time with this node");
     }
   }
 
-  /** Switches to real time permanently, and restarts the unfinished virtual runs. */
-  #fallBack(reason: string): void {
+  fallBack(reason: string): void {
     if (this.#clock === "real" || !this.hasRealTime) return;
     this.#clock = "real";
     for (const { clock, preemption } of this.#running.keys()) {

@@ -12,6 +12,8 @@ export type Latency = Pick<NetworkOptions, "latencyMs" | "latencyDistribution">;
 /** From `atMs` after the start of the load, the network has this latency. */
 export interface Calm extends Latency {
   readonly atMs: number;
+  /** The run ends with up to this much time without faults or requests, to wait for late replies. */
+  readonly overtimeSeconds?: number | undefined;
 }
 
 export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptions {

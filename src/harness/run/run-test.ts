@@ -18,6 +18,7 @@ import { makeNemesis } from "./faults/nemesis.ts";
 import { ScenarioPlayer } from "./faults/scenario-player.ts";
 import { type RunOptions } from "./options.ts";
 import { type Outcome } from "./outcome.ts";
+import { Overtime } from "./overtime.ts";
 import { describeLag } from "./pace.ts";
 import { addServices } from "./services.ts";
 import { makeSetup } from "./setup.ts";
@@ -60,8 +61,11 @@ export async function runTest(
   const incidents = new Incidents(clock, options.isFaithful, stop.resolve);
   const history = new HistoryRecorder(clock, adds, observer);
   const stormWatch = new StormWatch();
+  const { calm } = options;
+  const overtime = calm?.overtimeSeconds ? new Overtime(clock, calm.overtimeSeconds) : undefined;
   const onNetworkEvent: NetworkObserver = (type, packet, timeMs) => {
     stormWatch.observe(type, packet, timeMs);
+    overtime?.observe(type, packet);
     observer.network?.(type, packet, timeMs);
   };
   const networkOptions = { ...options };
@@ -116,7 +120,6 @@ export async function runTest(
     await setup.sendTopology(hasTopology);
     enter("load");
     history.begin();
-    const { calm } = options;
     if (calm) clock.at(clock.now() + calm.atMs, () => void Object.assign(networkOptions, calm));
     const nemesis = makeNemesis(faultContext);
     const scenarioDone = scenario.play();
@@ -124,14 +127,17 @@ export async function runTest(
     await scenarioDone;
     const lag = load.pace && describeLag(load.pace);
     if (lag !== undefined) incidents.warn("low-rate", undefined, lag);
-    if (!load.hasFinal) return "complete";
+    if (!load.hasFinal && overtime === undefined) return "complete";
     enter("heal");
     await nemesis.end();
     await scenario.end();
-    enter("recover");
-    await sleepUntil(clock, clock.now() + options.recoverySeconds * 1000);
-    enter("read");
-    await load.runFinal();
+    if (load.hasFinal) {
+      enter("recover");
+      await sleepUntil(clock, clock.now() + options.recoverySeconds * 1000);
+      enter("read");
+      await load.runFinal();
+    }
+    await overtime?.wait();
     return "complete";
   }
 

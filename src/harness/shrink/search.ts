@@ -20,7 +20,7 @@ import { lengthenFaults, normalizeClients } from "../plan/edits.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { hasFinalPhase, toSpec, withOptions, withSeeds, type Plan } from "../plan/plan.ts";
 import { QUICK_RECOVERY_SECONDS } from "../triage/recovery.ts";
-import { type WaitResult } from "../triage/wait.ts";
+import { type WaitResult } from "../triage/rerun.ts";
 import { sentMessages } from "../plan/messages.ts";
 import { planFromHistory } from "../plan/recorded-plan.ts";
 import { type Trial } from "../pool/pool.ts";
@@ -126,8 +126,8 @@ class Search<Run extends Trial, Status> {
     const full = this.#options.fullRecoverySeconds;
     const { workload, recoverySeconds } = recorded.options;
     const short = Math.min(recoverySeconds, QUICK_RECOVERY_SECONDS);
-    // A short recovery period speeds up real time, but can make a correct node fail. If it yields
-    // nothing that counts, the search starts again with the full period.
+    // A short recovery period speeds up real time, but can make a correct node fail and a broken
+    // one pass. If it yields nothing that counts, the search starts again with the full period.
     let hasFailedWithShortRecovery = false;
     let chain: FailedAttempt<Run>[] = [];
     for (const seconds of isVirtual() || !hasFinalPhase(workload) ? [full] : [short, full]) {
@@ -136,7 +136,7 @@ class Search<Run extends Trial, Status> {
         ...this.#startingPoints(seconds, mayBeSlow ? seconds : recoverySeconds),
       ];
       const start = await this.#firstFailing(starts, deadline);
-      if (start === undefined) break;
+      if (start === undefined) continue;
       hasFailedWithShortRecovery = seconds < full;
       chain = [start];
       const minimal = await this.#minimize(chain);

@@ -3,6 +3,7 @@
  * shrinker searches in virtual time if it can, and then replays the result in real time.
  */
 
+import { canIsolate } from "../clusters/isolation.ts";
 import { type Attempt, type FailedAttempt } from "../explain/evidence.ts";
 import { explain } from "../explain/explain.ts";
 import { pairCalls } from "../history/calls.ts";
@@ -16,12 +17,11 @@ import { type RunSpec } from "../spec.ts";
 import { failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
 import { confirm, confirmationSeconds, waitAhead, type Finding } from "../triage/confirm.ts";
 import { abortAfter, withGrace } from "../triage/deadline.ts";
-import { isSilence } from "../triage/hangs.ts";
 import { mildLatency, peakRate, toMild } from "../triage/mild.ts";
 import { withName } from "../triage/naming.ts";
 import { FULL_RECOVERY_SECONDS, withoutShortcut } from "../triage/recovery.ts";
 import { rerunInRealTime, type RealTimeResult, type RerunContext } from "../triage/rerun.ts";
-import { isAboutConvergence, isWrongAtOnce, suspectsIn } from "../triage/suspects.ts";
+import { isAboutConvergence, mustOutlastWait, suspectsIn } from "../triage/suspects.ts";
 import { waitLonger } from "../triage/wait.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { findMinimal, type Measured, type Minimal, type NoMinimal } from "./search.ts";
@@ -84,8 +84,6 @@ export interface NotShrunk {
   readonly reason: NoMinimal | "interrupted";
   /** An explanation for the user. */
   readonly text: string;
-  /** The original run's failure, if that one occurrence proves a bug. */
-  readonly proven?: Failure | undefined;
 }
 
 type Judged = Minimal<Trial, Shrunk["status"]>;
@@ -205,12 +203,14 @@ class Shrinker {
     });
   }
 
-  /** A timeout must not be kept by adding latency or, unless it is a silence, clients. */
+  /** A timeout must not be kept by adding latency or, unless it has to outlast a wait, clients. */
   #restrict(plan: Plan): Plan {
     const { failures, spec } = this.#run;
     if (!failures.every(isTimeout)) return plan;
     const calm = withOptions(plan, mildLatency(plan.options, spec));
-    const isMere = failures.every(({ type }) => type !== "no-reply" && type !== "endless-loop");
+    const isMere = failures.every(
+      (failure) => !mustOutlastWait(failure) && failure.type !== "endless-loop",
+    );
     return isMere ? toMild(calm, this.#context.base) : calm;
   }
 
@@ -228,24 +228,36 @@ class Shrinker {
     };
     const trial = await pool.run(toSpec(plan, this.#run.spec), signal, { isRealTime, onStart });
     if (trial === undefined) return undefined;
-    const failures = this.#failuresIn(trial, plan);
-    // A cut can turn a hang into a passing silence. In real time, checking each one takes too long.
-    const [failure] = failures;
-    const needsWait = failure?.type === "no-reply" && this.#slowness !== "accepted";
-    if (needsWait && trial.spec.clock === "virtual") {
-      const wait = await waitLonger(
-        { trial, failure },
-        { ...this.#context, signal },
-        { isRealTime },
-      );
-      if (signal.aborted) return undefined;
-      this.#hasRecovered ||= this.#isWhole(plan) && wait === "recovered";
-      if (wait !== "persisted") return { plan, run: trial, failures: [] };
-    }
+    const failures = await this.#lasting(trial, plan, signal);
+    if (failures === undefined) return undefined;
     if (failures.length > 0) {
       this.#fewestOperations = Math.min(this.#fewestOperations, plan.operations.length);
     }
     return { plan, run: trial, failures };
+  }
+
+  /**
+   * Skips the trial's suspects up to the first that counts, because a cut can turn a hang into a
+   * passing silence. In real time, checking each one takes too long. Undefined if `signal` aborts.
+   */
+  async #lasting(
+    trial: Trial,
+    plan: Plan,
+    signal: AbortSignal,
+  ): Promise<readonly Failure[] | undefined> {
+    const failures = this.#failuresIn(trial, plan);
+    if (trial.spec.clock === "real" || this.#slowness === "accepted") return failures;
+    let haveAllRecovered = failures.length > 0;
+    for (const [index, failure] of failures.entries()) {
+      if (!mustOutlastWait(failure)) return failures.slice(index);
+      const context = { ...this.#context, signal };
+      const wait = await waitLonger({ trial, failure }, context, { isRealTime: false });
+      if (signal.aborted) return undefined;
+      if (wait === "persisted") return failures.slice(index);
+      haveAllRecovered &&= wait === "recovered";
+    }
+    this.#hasRecovered ||= haveAllRecovered && this.#isWhole(plan);
+    return [];
   }
 
   /** The trial's suspects that match a failure of the original run. */
@@ -258,7 +270,7 @@ class Shrinker {
     const suspects = suspectsIn(trial, base, maxRate).filter(isWanted);
     // The fuzzer shrinks only what triage has accepted.
     if (suspects.length === 0 && this.#isWhole(plan) && this.#options.base === undefined) {
-      if (seen.some((failure) => isSilence(failure, base.workload))) this.#hasRecovered = true;
+      if (seen.some(({ silence }) => silence !== undefined)) this.#hasRecovered = true;
       else this.#slowness = "seen";
     }
     return suspects;
@@ -318,16 +330,15 @@ class Shrinker {
 
   async #fallBackToOriginal(result: NoMinimal): Promise<Shrunk | NotShrunk> {
     const { signal, seconds, base, pool } = this.#options;
-    const { spec, history, failures } = this.#run;
+    const { spec } = this.#run;
     const reason = result === "out-of-time" && signal.aborted ? "interrupted" : result;
-    const giveUp = (why: string, proven?: Failure): NotShrunk => {
+    const giveUp = (why: string): NotShrunk => {
       const text = `No smaller run failed in the same way (${this.#describeEffort()}). ${why}`;
-      return { reason, text, proven };
+      return { reason, text };
     };
-    const wrong = failures.find((failure) => isWrongAtOnce(failure, history));
     if (reason === "interrupted") return giveUp("The search was interrupted.");
     if (reason === "out-of-time") {
-      return giveUp(`Use --time ${Math.ceil(5 * seconds)} for a longer search.`, wrong);
+      return giveUp(`Use --time ${Math.ceil(5 * seconds)} for a longer search.`);
     }
     if (reason === "slow") {
       return giveUp(`Runs failed only with a recovery period under ${FULL_RECOVERY_SECONDS} s.`);
@@ -339,13 +350,13 @@ class Shrinker {
     if (base !== undefined) return giveUp("");
     // A plan repeats a run exactly only if that run had no random load.
     const run = await pool.run(spec, this.#context.signal, { isRealTime: spec.clock === "real" });
-    if (run === undefined) return giveUp("No time was left to repeat the original run.", wrong);
+    if (run === undefined) return giveUp("No time was left to repeat the original run.");
     const plan = this.#recorded;
     const recurred = this.#failuresIn(run, plan);
     const [failure] = recurred;
     if (failure === undefined) {
-      const proven = wrong ?? failures.find(({ kind }) => kind === "safety");
-      return giveUp("Even the original run did not fail again.", proven);
+      const difference = canIsolate(spec.node) ? ` ${FRESH_DIRECTORIES}` : "";
+      return giveUp(`Even the original run did not fail again.${difference}`);
     }
     const shown = { plan, run, failure, failures: recurred };
     const evidence = { shown, rerunCount: 1, failedCount: 1, probes: [], isDeterministic: false };
@@ -371,6 +382,9 @@ class Shrinker {
  * one run per core, but real-time runs mostly sleep, so a core can handle many of them.
  */
 const REAL_TIME_CAPACITY = 16;
+
+const FRESH_DIRECTORIES =
+  "Unlike the test, each rerun had a fresh working directory, which matters if the node keeps files.";
 
 const FALLBACK_TEXTS = {
   "not-reproduced": "No failure was confirmed in virtual time",

@@ -22,7 +22,7 @@ import {
 import { getWorkload } from "../workloads/index.ts";
 import { roleOf } from "../plan/requests.ts";
 import { withStorm } from "./storms.ts";
-import { findHangs, isSilence } from "./hangs.ts";
+import { findHangs } from "./hangs.ts";
 
 /**
  * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
@@ -68,8 +68,6 @@ export function failuresIn(
     ...workloadFailures(verdict, calls),
     ...availabilityFailures(verdict, calls),
   ];
-  const rank = (failure: Failure): number =>
-    isSilence(failure, verdict.workload) ? KIND_ORDER.length : KIND_ORDER.indexOf(failure.kind);
   const ranked = failures.toSorted((a, b) => rank(a) - rank(b));
   return withStorm(ranked, judgedWith.storm, calls);
 }
@@ -82,6 +80,10 @@ export function decidingFailures(failures: readonly Failure[]): readonly Failure
 
 /** A hang can be why a value is missing. A silence comes last, because it is the least certain. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "hang", "missing", "availability"];
+
+function rank({ kind, silence }: Failure): number {
+  return silence === undefined ? KIND_ORDER.indexOf(kind) : KIND_ORDER.length;
+}
 
 /** The exit code that a stored run has if a node exited. */
 const CRASH_EXIT_CODE = 3;
@@ -200,18 +202,19 @@ function availabilityFailures(
   const failed = calls.filter(
     ({ type, invocation }) => type !== "ok" && roleOf(workload, invocation.f) !== "local",
   );
-  const byType = Map.groupBy(failed, (call) => (hasTimedOut(call) ? "timeout" : "error"));
-  return [...byType].flatMap(([type, [first]]) => {
-    if (first === undefined) return [];
-    const node = formatNode(first.node);
-    const { f, error = null } = first.completion;
-    const problem =
-      type === "timeout"
-        ? `${node}'s ${f} timed out`
-        : `${node} failed ${f} with ${formatValue(error)}`;
-    const text = `${problem}, although the test requires availability`;
-    return { kind: "availability", type, title: "unavailable", text, node, ...cite([first]) };
-  });
+  const byType = Map.groupBy(failed, hasTimedOut);
+  return [...byType.values()].flatMap(([first]) => (first ? toUnavailability(first) : []));
+}
+
+/** The failure of a test that requires availability, with `call` at fault. */
+export function toUnavailability(call: Call): Failure {
+  const node = formatNode(call.node);
+  const { f, error = null } = call.completion;
+  const [type, problem] = hasTimedOut(call)
+    ? ["timeout", `${node}'s ${f} timed out`]
+    : ["error", `${node} failed ${f} with ${formatValue(error)}`];
+  const text = `${problem}, although the test requires availability`;
+  return { kind: "availability", type, title: "unavailable", text, node, ...cite([call]) };
 }
 
 function workloadFailures(verdict: Verdict, calls: readonly Call[]): readonly Failure[] {

@@ -3,13 +3,15 @@
  * overloaded machine, and with more time, to tell it from a slow node.
  */
 
+import { slowestReplyMs } from "../journal/replies.ts";
 import { minDurationMs } from "../plan/plan.ts";
 import { REQUEST_TIMEOUT_MS } from "../run/load.ts";
 import { type RunSpec } from "../spec.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { isTimeout } from "./classify.ts";
-import { isSilence } from "./hangs.ts";
-import { FULL_RECOVERY_SECONDS, QUICK_RECOVERY_SECONDS, withLongRecovery } from "./recovery.ts";
+import { EXTENSION_SECONDS } from "./extend.ts";
+import { withCalm } from "./mild.ts";
+import { FULL_RECOVERY_SECONDS, withLongRecovery } from "./recovery.ts";
 import {
   canOverlap,
   needsRealTime,
@@ -17,29 +19,22 @@ import {
   rerun,
   type RerunContext,
   type Sighting,
+  type WaitResult,
 } from "./rerun.ts";
 import {
   dependsOnSpeed,
   failedAtStartup,
   isSelfEvident,
   mayBeDueToSharedFiles,
-  showsSlowness,
+  mustOutlastWait,
+  SLOW_REPLY_MS,
 } from "./suspects.ts";
-import {
-  mayRecover,
-  SILENCE_SECONDS,
-  waitInCopies,
-  waitLonger,
-  withCalm,
-  type WaitResult,
-} from "./wait.ts";
+import { findVirtualCure, mayRecover, waitInCopies, waitLonger } from "./wait.ts";
 
 /** A failure that slowness does not obviously explain, and that has not been confirmed yet. */
 export interface Suspect extends Sighting {
   /** The run's position in its search or replay, starting at 1. */
   readonly runNumber: number;
-  /** True if a replay has seen its saved failure again. */
-  readonly isSaved?: boolean;
 }
 
 /** A failure that is worth reporting. */
@@ -62,8 +57,12 @@ export interface Finding extends Suspect {
 /** The result of rerunning a suspect. */
 export type Confirmation =
   | Finding
-  /** The failure did not recur or did not last, and slowness is enough to explain it. */
-  | "false-alarm"
+  /** The timeout recurred, and then the nodes replied. */
+  | "cleared"
+  /** The failure did not recur, and slowness could explain it. So could a race. */
+  | "unrepeated"
+  /** A timeout outlasted the wait in virtual time, but a rerun in real time passed. */
+  | "virtual-only"
   /** The failure may be a bug, but the reruns did not prove it. */
   | "inconclusive";
 
@@ -83,7 +82,9 @@ export async function confirm(
 ): Promise<Confirmation> {
   const { trial, failure } = suspect;
   if (failedAtStartup(trial)) return confirmAtStartup(suspect, context);
-  if (failure.type === "no-reply") return confirmHang(suspect, context, options.wait);
+  if (mustOutlastWait(failure)) return confirmTimeout(suspect, context, options.wait);
+  const curedAfterSeconds = await findVirtualCure(suspect, context);
+  if (curedAfterSeconds !== undefined) return { ...suspect, status: "slow", curedAfterSeconds };
   const reruns = new Reruns(suspect, context);
   const unconfirmed = classifyUnrepeated(suspect, context.base);
   const needsWait = mayRecover(suspect, context.base);
@@ -124,7 +125,7 @@ export async function waitAhead(sighting: Sighting, context: RerunContext): Prom
   const { trial, failure } = sighting;
   if (trial.spec.clock === "virtual" || !mayRecover(sighting, context.base)) return undefined;
   if (canOverlap(failure, context)) return waitInCopies(trial.spec, failure, context);
-  const canWait = failure.kind === "hang" && context.pool.mayShareFiles !== true;
+  const canWait = mustOutlastWait(failure) && context.pool.mayShareFiles !== true;
   return canWait ? waitLonger(sighting, context, { isRealTime: true }) : undefined;
 }
 
@@ -138,11 +139,12 @@ export function confirmationSeconds(sighting: Sighting, context: RerunContext): 
   if (!needsRealTime(sighting, context.pool)) return 0;
   const secondsOf = (run: RunSpec): number =>
     (minDurationMs(run) + (isTimeout(failure) ? REQUEST_TIMEOUT_MS : 0)) / 1000 + STARTUP_SECONDS;
-  const longest = mayRecover(sighting, context.base) ? withLongRecovery(spec, true) : spec;
-  const silence = isSilence(failure, spec.workload) ? SILENCE_SECONDS : 0;
+  const extension = failure.silence || failure.isLost ? EXTENSION_SECONDS : 0;
+  const isLong = extension === 0 && mayRecover(sighting, context.base);
+  const longest = isLong ? withLongRecovery(spec, true) : spec;
   // Runs that cannot overlap precede the longest, and a limit on jobs queues one more.
   const earlier = canOverlap(failure, context) ? 0 : context.jobs === undefined ? 1 : 2;
-  return earlier * secondsOf(spec) + secondsOf(longest) + silence;
+  return earlier * secondsOf(spec) + secondsOf(longest) + extension;
 }
 
 /** A finding with a higher rank is more serious. Slow convergence explains a marginal failure. */
@@ -221,30 +223,40 @@ class Reruns {
 }
 
 /** Most silences end with the faults and the added latency, so other runs go on during the wait. */
-async function confirmHang(
+async function confirmTimeout(
   suspect: Suspect,
   context: RerunContext,
   ahead: WaitResult,
 ): Promise<Confirmation> {
-  const { spec, mayHaveSharedFiles: isExclusive = false } = suspect.trial;
+  const { trial, failure } = suspect;
+  const { spec, mayHaveSharedFiles: isExclusive = false } = trial;
   const isRealTime = spec.clock === "real";
-  let wait = ahead ?? (await waitLonger(suspect, context, { isRealTime, isExclusive }));
-  const isFinalRead = !isSilence(suspect.failure, spec.workload);
+  const wait = ahead ?? (await waitLonger(suspect, context, { isRealTime, isExclusive }));
+  if (wait === undefined) return "inconclusive";
+  if (wait !== "persisted") return wait === "recovered" ? "cleared" : "unrepeated";
   // Virtual time itself may be what silences the nodes. A busy machine may delay one final read,
   // but not every reply for 30 s.
+  const isFinalRead = failure.silence === undefined && failure.isLost !== true;
   const isInDoubt = isRealTime ? isFinalRead && !isExclusive : context.pool.hasRealTime;
-  if (wait === "persisted" && isInDoubt) {
-    if (!isFinalRead && getWorkload(spec.workload).mayElectLeader) {
-      wait = await waitLonger(suspect, context, { isRealTime: true, isExclusive: true });
-    } else {
-      // The wait has already shown that more time does not help.
-      const recoverySeconds = Math.min(spec.recoverySeconds, QUICK_RECOVERY_SECONDS);
-      const alone = withCalm({ ...spec, recoverySeconds }, context.base);
-      if ((await new Reruns(suspect, context).repeat(true, alone)) === 0) return "false-alarm";
-    }
+  const hasRecurred = !isInDoubt || (await recursAlone(suspect, context));
+  if (hasRecurred === undefined) return "inconclusive";
+  if (hasRecurred) return { ...suspect, status: "confirmed", isReliable: true };
+  if (!isRealTime) return "virtual-only";
+  // Two runs have hung, so one that passes does not overrule them unless the machine was slow.
+  return slowestReplyMs(trial) > SLOW_REPLY_MS ? "unrepeated" : "inconclusive";
+}
+
+/** Repeats a timeout's run in real time, on its own. Undefined if the run could not tell. */
+async function recursAlone(suspect: Suspect, context: RerunContext): Promise<boolean | undefined> {
+  const { failure } = suspect;
+  const { spec } = suspect.trial;
+  const options = { isRealTime: true, isExclusive: true };
+  // Only an election makes it necessary to wait again.
+  if (failure.silence !== undefined && getWorkload(spec.workload).mayElectLeader) {
+    const wait = await waitLonger(suspect, context, options);
+    return wait && wait === "persisted";
   }
-  if (wait === "persisted") return { ...suspect, status: "confirmed", isReliable: true };
-  return wait === "recovered" ? "false-alarm" : "inconclusive";
+  return (await rerun(withCalm(spec, context.base), failure, context, options))?.hasFailed;
 }
 
 /** How many times the nodes are started, to tell a race from a node that can never start. */
@@ -277,15 +289,18 @@ async function confirmAtStartup(suspect: Suspect, context: RerunContext): Promis
 
 /** Classifies a failure that the reruns did not show again, or had no time to. */
 export function classifyUnrepeated(suspect: Suspect, base: RunSpec): Confirmation {
-  const { failure, trial, isSaved } = suspect;
+  const { failure, trial } = suspect;
   if (mayBeDueToSharedFiles(trial, failure)) return "inconclusive";
   const isWrong = failure.kind === "safety" && !mayRecover(suspect, base);
   if (isWrong || isSelfEvident(suspect, base)) return { ...suspect, status: "seen-once" };
-  if (dependsOnSpeed(failure)) return "false-alarm";
+  if (dependsOnSpeed(failure)) return "unrepeated";
   // A protocol violation that does not recur usually comes from a rare race, but proves no bug. A
   // correct node that stalls can appear to have omitted a newline, or to have stopped reading.
   // A user's check that gets here has had no rerun, so the nodes may only have been slow.
-  const isSuspicious =
-    ["crash", "safety"].includes(failure.kind) || (isSaved === true && !showsSlowness(trial));
-  return isSuspicious ? "inconclusive" : "false-alarm";
+  return failure.kind === "missing" ? "unrepeated" : "inconclusive";
+}
+
+/** True if a search may forget the suspect. */
+export function isDismissed(confirmation: Confirmation): boolean {
+  return confirmation === "cleared" || confirmation === "unrepeated";
 }

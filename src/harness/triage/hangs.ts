@@ -1,6 +1,6 @@
 /**
- * Finds nodes that stopped replying. If the workload ends with final reads, a hang is a final read
- * without a reply. Otherwise it is a silence: a node's last requests all timed out.
+ * Finds nodes that stopped replying. A hang is a final read without a reply, or a silence: a node's
+ * last requests all timed out, or its last requests of one type did.
  */
 
 import {
@@ -13,48 +13,50 @@ import {
 } from "../history/calls.ts";
 import { pluralize } from "../history/text.ts";
 import { hasFinalPhase } from "../plan/plan.ts";
-import { roleOf } from "../plan/requests.ts";
 import { isDownDuring, overlaps } from "../verdict/final-reads.ts";
+import { operationsWithoutSuccess } from "../verdict/stats.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 import { cite, type Failure } from "../workloads/failure.ts";
-import { getWorkload, type WorkloadName } from "../workloads/index.ts";
+import { getWorkload, WORKLOAD_NAMES } from "../workloads/index.ts";
 
 const NO_REPLY = { kind: "hang", type: "no-reply", title: "hang" } as const;
 
 export function findHangs(verdict: Verdict, calls: readonly Call[]): Failure[] {
-  const tails = unansweredTails(verdict, calls);
-  return hasFinalPhase(verdict.workload) ? finalHangs(tails) : silences(verdict, tails);
+  if (!calls.some(hasTimedOut)) return [];
+  const { workload, faults } = verdict;
+  const { sendsNoRequest, mayElectLeader } = getWorkload(workload);
+  const sent = calls
+    .filter((call) => !sendsNoRequest?.(call.invocation))
+    .filter((call) => !(hasTimedOut(call) && faults.some((fault) => isDownDuring(fault, call))));
+  const inOrder = sent.toSorted(byInvocation);
+  // A node's final reads are concurrent, and each must get a reply, so their order is that of completion.
+  const hangs = hasFinalPhase(workload)
+    ? finalHangs(findTails(sent))
+    : silentNodes(verdict, findTails(inOrder));
+  // One of a user's own requests may block by design, as the acquisition of a lock does.
+  if (!WORKLOAD_NAMES.includes(workload) || (mayElectLeader && hangs.length > 0)) return hangs;
+  const hung = new Set(hangs.map(({ node }) => node));
+  const byType = Map.groupBy(inOrder, ({ invocation }) => invocation.f);
+  return [...hangs, ...byType.entries().flatMap(([f, own]) => silentType(verdict, f, own, hung))];
 }
 
-/** A run may end during a fault or an election, so only a longer run can prove a silence a hang. */
-export function isSilence({ type }: Failure, workload: WorkloadName): boolean {
-  return type === NO_REPLY.type && !hasFinalPhase(workload);
+/** True if the hang is about requests of type `f` to `node`. */
+export function isAbout({ node: own, silence }: Failure, node: Call["node"], f: string): boolean {
+  return (own ?? node) === node && (silence?.f ?? f) === f;
 }
 
-/** True if a fault was active during each of the nodes' last timeouts. */
-export function isSilentOnlyUnderFaults(verdict: Verdict, calls: readonly Call[]): boolean {
-  return unansweredTails(verdict, calls)
-    .flat()
-    .every((call) => verdict.faults.some((fault) => overlaps(fault, call)));
-}
-
-/** One node's requests that timed out after the last one that it answered, in invocation order. */
+/** One node's requests that timed out after the last one that it answered. */
 type Tail = readonly Call[];
 
-/** Returns a tail for each node that was sent a request while it was running. */
-function unansweredTails({ workload, faults }: Verdict, calls: readonly Call[]): readonly Tail[] {
-  const sent = calls
-    .filter((call) => roleOf(workload, call.invocation.f) !== "local")
-    .filter((call) => !(hasTimedOut(call) && faults.some((fault) => isDownDuring(fault, call))))
-    .toSorted((a, b) => a.invocation.index - b.invocation.index);
-  const hasFinal = hasFinalPhase(workload);
-  return [...Map.groupBy(sent, ({ node }) => node).values()].map((own) => {
-    // A node's final reads are concurrent, and each must get a reply.
-    const ordered = hasFinal
-      ? own.toSorted((a, b) => a.completion.index - b.completion.index)
-      : own;
-    return ordered.slice(ordered.findLastIndex((call) => !hasTimedOut(call)) + 1);
-  });
+/** Returns a tail, which may be empty, for each node that has a call. */
+function findTails(calls: readonly Call[]): readonly Tail[] {
+  return [...Map.groupBy(calls, ({ node }) => node).values()].map((own) =>
+    own.slice(own.findLastIndex((call) => !hasTimedOut(call)) + 1),
+  );
+}
+
+function byInvocation(a: Call, b: Call): number {
+  return a.invocation.index - b.invocation.index;
 }
 
 function finalHangs(tails: readonly Tail[]): Failure[] {
@@ -67,18 +69,50 @@ function finalHangs(tails: readonly Tail[]): Failure[] {
   });
 }
 
-/** The first unanswered request of each silent node is at fault. */
-function silences({ workload, stats }: Verdict, tails: readonly Tail[]): Failure[] {
+function silentNodes(verdict: Verdict, tails: readonly Tail[]): Failure[] {
   // Followers may ignore requests, so nodes that elect a leader are silent only if all of them are.
-  const groups = getWorkload(workload).mayElectLeader ? [tails] : tails.map((tail) => [tail]);
-  return groups.flatMap((group) => {
-    const firsts = group.flatMap((tail) => tail.slice(0, 1));
-    const last = firsts.toSorted((a, b) => a.invocation.index - b.invocation.index).at(-1);
-    if (last === undefined || firsts.length < group.length) return [];
-    const node = firsts.length === 1 ? formatNode(last.node) : undefined;
-    const names = formatNodes(firsts.map((call) => call.node).toSorted(compareNodes));
-    const timeouts = pluralize(group.flat().length, "timeout");
-    const text = `${names} stopped replying by ${formatSeconds(last.invocation.timeNs)} s (${timeouts})`;
-    return { ...NO_REPLY, text, node, ...cite(firsts), isOverlooked: stats.validity === true };
-  });
+  const { mayElectLeader } = getWorkload(verdict.workload);
+  const groups = mayElectLeader ? [tails] : tails.map((tail) => [tail]);
+  return groups.flatMap((group) => toSilence(verdict, group));
+}
+
+/**
+ * `calls` are those of type `f`. A node that has never answered the type may leave it to others, so
+ * it is silent only if they all are. The nodes in `hung` have a hang already.
+ */
+function silentType(
+  verdict: Verdict,
+  f: string,
+  calls: readonly Call[],
+  hung: ReadonlySet<string | undefined>,
+): Failure[] {
+  const answering = new Set(calls.filter((call) => !hasTimedOut(call)).map(({ node }) => node));
+  const others = calls.filter(({ node }) => !hung.has(formatNode(node)));
+  if (getWorkload(verdict.workload).mayElectLeader || answering.size === 0) {
+    return toSilence(verdict, findTails(others), f).map((all) => ({ ...all, node: undefined }));
+  }
+  const tails = findTails(others.filter(({ node }) => answering.has(node)));
+  return tails.flatMap((tail) => toSilence(verdict, [tail], f));
+}
+
+/** Returns a silence if none of the tails is empty. The first request of each is at fault. */
+function toSilence({ stats, faults }: Verdict, tails: readonly Tail[], f?: string): Failure[] {
+  const firsts = tails.flatMap((tail) => tail.slice(0, 1)).toSorted(byInvocation);
+  const [first, last] = [firsts[0], firsts.at(-1)];
+  if (first === undefined || last === undefined || firsts.length < tails.length) return [];
+  const node = firsts.length === 1 ? formatNode(last.node) : undefined;
+  const names = formatNodes(firsts.map((call) => call.node).toSorted(compareNodes));
+  const timeouts = tails.flat();
+  const count = pluralize(timeouts.length, "timeout");
+  const text =
+    f === undefined
+      ? `${names} stopped replying by ${formatSeconds(last.invocation.timeNs)} s (${count})`
+      : `The last ${f} ${timeouts.length === 1 ? "request" : "requests"} to ${names} timed out ` +
+        `(${count} from ${formatSeconds(first.invocation.timeNs)} s on)`;
+  const isUnderFaults = timeouts.every((call) => faults.some((fault) => overlaps(fault, call)));
+  const unsuccessful = operationsWithoutSuccess(stats);
+  const isOverlooked = !timeouts.some(({ invocation }) => unsuccessful.includes(invocation.f));
+  return [
+    { ...NO_REPLY, text, node, ...cite(firsts), silence: { f, isUnderFaults }, isOverlooked },
+  ];
 }

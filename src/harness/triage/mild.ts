@@ -8,18 +8,16 @@ import { type Trial } from "../pool/pool.ts";
 import { isRequestStep, type Scenario } from "../run/faults/scenario.ts";
 import { type Latency } from "../run/options.ts";
 import { type RunSpec } from "../spec.ts";
-import { type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { failuresIn, isSameFailure, isTimeout } from "./classify.ts";
 
 /** True if the run asks no more of the nodes than `base` does. `maxRate` is an explicit --rate. */
 export function isMild(
-  run: TestOptions,
-  calls: readonly Call[],
+  { spec: run, history }: Trial,
   base: TestOptions,
   maxRate: number = Infinity,
 ): boolean {
+  const calls = pairCalls(history, run.nodes, run.concurrency);
   return (
     !hasMoreLatency(run, base) &&
     !lacksVoters(run, base) &&
@@ -29,7 +27,10 @@ export function isMild(
 }
 
 /** Another distribution may have a longer tail, whatever its mean. */
-function hasMoreLatency({ latencyMs, latencyDistribution }: Latency, base: Latency): boolean {
+export function hasMoreLatency(
+  { latencyMs, latencyDistribution }: Latency,
+  base: Latency,
+): boolean {
   const isReshaped = ![base.latencyDistribution, "constant"].includes(latencyDistribution);
   return latencyMs > base.latencyMs || (latencyMs > 0 && isReshaped);
 }
@@ -38,6 +39,16 @@ function hasMoreLatency({ latencyMs, latencyDistribution }: Latency, base: Laten
 export function mildLatency(run: Latency, base: Latency): Latency {
   const { latencyMs, latencyDistribution } = hasMoreLatency(run, base) ? base : run;
   return { latencyMs, latencyDistribution };
+}
+
+/** Returns the same run, except that any added latency ends at `atMs`, as the faults do. */
+export function withCalm(
+  run: RunSpec,
+  base: RunSpec,
+  atMs: number = run.timeLimitSeconds * 1000,
+  overtimeSeconds?: number,
+): RunSpec {
+  return { ...run, calm: { atMs, overtimeSeconds, ...mildLatency(run, base) } };
 }
 
 /** True if the nodes may hold elections, which a smaller cluster may never win. */
@@ -89,16 +100,10 @@ export function peakRate({ rate, scenario }: Pick<TestOptions, "rate" | "scenari
   return rate + most;
 }
 
-/**
- * The run to judge in place of a replay that lacked a node, or whose saved failure recurred only as
- * a timeout in a harsh run. Earlier releases saved such findings.
- */
-export function fairerRun(trial: Trial, base: RunSpec, saved?: Failure): RunSpec | undefined {
-  const { spec, history } = trial;
-  const isSaved = (failure: Failure): boolean =>
-    saved !== undefined && isSameFailure(failure, saved);
-  if (!failuresIn(trial).filter(isTimeout).some(isSaved)) return withMissingNode(trial, base);
-  if (isMild(spec, pairCalls(history, spec.nodes, spec.concurrency), base)) return undefined;
+/** Returns the mild form of a harsh run, with enough voters. Undefined if it has no other form. */
+export function milderRun(trial: Trial, base: RunSpec): RunSpec | undefined {
+  const { spec } = trial;
+  if (isMild(trial, base)) return undefined;
   const run = lacksVoters(spec, base) ? onNodes(spec, base.nodes) : spec;
   const plan = toMild(planFromHistory([], { ...run, faults: [] }), base);
   const concurrency = Math.min(run.concurrency, maxClients(base) * run.nodes.length);

@@ -11,7 +11,6 @@ import { operationsWithoutSuccess } from "../verdict/stats.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { decidingFailures, failuresIn } from "./classify.ts";
-import { isSilence, isSilentOnlyUnderFaults } from "./hangs.ts";
 import { describeStormCause } from "./storms.ts";
 
 export const SLOW_TITLE = "slow convergence";
@@ -41,15 +40,12 @@ export function withName(
 
 /**
  * The failures that are worth showing without a rerun. A correct cluster is often silent during a
- * fault, so such a silence is left out of a run that is otherwise valid.
+ * fault, so such a silence is left out unless it bears on the verdict.
  */
 export function apparentFailures(checked: CheckedRun): readonly Failure[] {
-  const { verdict, history } = checked;
-  return failuresIn(checked).filter((failure) => {
-    if (verdict?.validity !== true || !isSilence(failure, verdict.workload)) return true;
-    const calls = pairCalls(history, verdict.nodes, verdict.concurrency);
-    return !isSilentOnlyUnderFaults(verdict, calls);
-  });
+  return failuresIn(checked).filter(
+    ({ silence, isOverlooked }) => !(silence?.isUnderFaults && isOverlooked),
+  );
 }
 
 /**
@@ -76,8 +72,8 @@ export function withFailureNamed<Run extends CheckedRun>(checked: Run): Run {
 }
 
 function nameFailure(summary: Summary, failure: Failure, verdict: Verdict): Summary {
-  const { workload, nodes, maelstromValidity } = verdict;
-  const isUnproven = isSilence(failure, workload);
+  const { nodes, maelstromValidity } = verdict;
+  const isUnproven = failure.silence !== undefined;
   const name = isUnproven ? `possible ${failure.title}` : failure.title;
   if (summary.headline.includes(name)) return summary;
   // The rest of the summary says nothing about a failure that Maelstrom's rules ignore.

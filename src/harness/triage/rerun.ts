@@ -4,7 +4,7 @@ import { seedsFrom } from "../plan/plan.ts";
 import { type Pool, type Trial, type TrialOptions } from "../pool/pool.ts";
 import { type RunSpec } from "../spec.ts";
 import { type Failure } from "../workloads/failure.ts";
-import { isSameFailure } from "./classify.ts";
+import { failuresIn, isSameFailure } from "./classify.ts";
 import { QUICK_RECOVERY_SECONDS } from "./recovery.ts";
 import { dependsOnSpeed, suspectsIn } from "./suspects.ts";
 
@@ -30,6 +30,15 @@ export interface Rerun {
   /** True if the run showed the failure, and slowness does not explain it. */
   readonly hasFailed: boolean;
 }
+
+/** What became of a failure with more time. Undefined if the run ended before it could tell. */
+export type WaitResult =
+  | "persisted"
+  /** The nodes converged, or they timed out again and then replied. */
+  | "recovered"
+  /** The rerun showed neither a lasting timeout nor one that ended. */
+  | "absent"
+  | undefined;
 
 /** Resolves with undefined if the run is aborted. */
 export async function rerun(
@@ -94,10 +103,23 @@ export async function rerunInRealTime(
 ): Promise<RealTimeResult | undefined> {
   if (trial.spec.clock === "real" || !context.pool.hasRealTime) return undefined;
   if (isConfirmed && dependsOnSpeed(failure)) return "reproduced";
-  // Virtual time has already shown that waiting does not bring a missing value.
-  const { recoverySeconds } = trial.spec;
-  const maxSeconds = failure.kind === "missing" ? QUICK_RECOVERY_SECONDS : Infinity;
-  const spec = { ...trial.spec, recoverySeconds: Math.min(recoverySeconds, maxSeconds) };
+  // Virtual time has shown that waiting does not bring the value, so a quick failure is enough.
+  if (
+    isConfirmed &&
+    failure.kind === "missing" &&
+    trial.spec.recoverySeconds > QUICK_RECOVERY_SECONDS
+  ) {
+    const quick = { ...trial.spec, recoverySeconds: QUICK_RECOVERY_SECONDS };
+    if ((await tryInRealTime(quick, failure, context)) === "reproduced") return "reproduced";
+  }
+  return tryInRealTime(trial.spec, failure, context);
+}
+
+async function tryInRealTime(
+  spec: RunSpec,
+  failure: Failure,
+  context: RerunContext,
+): Promise<RealTimeResult | undefined> {
   const reproduced = new AbortController();
   const untilReproduced = {
     ...context,
@@ -111,7 +133,11 @@ export async function rerunInRealTime(
     }),
   );
   if (reproduced.signal.aborted) return "reproduced";
-  return reruns.includes(undefined) ? undefined : "not-reproduced";
+  // A failure that recurs with an excuse supports neither claim.
+  const isClean = (result: Rerun | undefined): boolean =>
+    result !== undefined &&
+    !failuresIn(result.trial).some((other) => isSameFailure(failure, other));
+  return reruns.every(isClean) ? "not-reproduced" : undefined;
 }
 
 /** A seed does not determine a real-time run, so half of the runs keep the one known to fail. */

@@ -4,29 +4,33 @@ import { isClient } from "../../node/message.ts";
 import { FAILED_CHECK } from "../custom/workload.ts";
 import { pairCalls, type Call, hasTimedOut } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
+import { findTimeouts, type Timeout } from "../journal/replies.ts";
 import { type Trial } from "../pool/pool.ts";
-import { failuresIn, isTimeout } from "./classify.ts";
+import { failuresIn, isTimeout, toUnavailability } from "./classify.ts";
 import { FAILED_FINAL_READ, type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { isSilence } from "./hangs.ts";
+import { isAbout } from "./hangs.ts";
+import { findUnanswered } from "./lost.ts";
 import { isMild, withMissingNode } from "./mild.ts";
 import { FULL_RECOVERY_SECONDS } from "./recovery.ts";
 import { describeStormCause } from "./storms.ts";
 
 /**
- * Returns the failures that neither slowness nor the harshness of the run explains. `base` is the
- * test that the user specified, and `maxRate` is its rate if that was explicit.
+ * Returns the failures that neither slowness nor the harshness of the run explains, followed by any
+ * request that may be lost. `base` is the test that the user specified, and `maxRate` is its rate if
+ * that was explicit.
  */
 export function suspectsIn(
   trial: Trial,
   base: TestOptions,
   maxRate: number = Infinity,
+  failures: readonly Failure[] = failuresIn(trial),
 ): readonly Failure[] {
   const { outcome, spec } = trial;
-  const failures = failuresIn(trial);
   if (failures.length === 0 || withMissingNode(trial, base) !== undefined) return [];
   const calls = pairCalls(outcome.history, spec.nodes, spec.concurrency);
+  const timeouts = failures.some(isTimeout) ? findTimeouts(trial) : [];
   const isDueToSlowness = (failure: Failure): boolean => {
     // A node that puts a deadline on its RPCs may reject every request if the latency is higher.
     if (failure.type === FAILED_FINAL_READ && spec.latencyMs > base.latencyMs) return true;
@@ -37,12 +41,26 @@ export function suspectsIn(
     // The nodes themselves cause the overload in a storm.
     if (describeStormCause(outcome.storm, calls) !== undefined) return false;
     // Confirmation finds out whether a silence lasts.
-    if (failure.type === "no-reply" && isSilent(trial, calls, failure)) return false;
-    if (isSilence(failure, spec.workload)) return true;
+    if (failure.type === "no-reply" && isSilent(calls, timeouts, failure)) return false;
+    if (failure.silence !== undefined) return true;
     if (failure.type === "unanswered" && mayHaveMissedLeader(spec, calls)) return true;
-    return !isMild(spec, calls, base, maxRate);
+    return !isMild(trial, base, maxRate);
   };
-  return failures.filter((failure) => !isDueToSlowness(failure));
+  const [lost] = spec.availability === "total" ? findUnanswered(trial, timeouts, base) : [];
+  return [
+    ...failures.filter((failure) => !isDueToSlowness(failure)),
+    ...(lost === undefined ? [] : [{ ...toUnavailability(lost), isLost: true }]),
+  ];
+}
+
+/** Equal for two failures that are confirmed in the same way, although perhaps at other nodes. */
+export function variantOf({ kind, type, silence, isLost }: Failure): string {
+  return JSON.stringify([kind, type, silence && [silence.f], isLost]);
+}
+
+/** True for a timeout that counts in any run, but only if it outlasts a longer wait. */
+export function mustOutlastWait({ type, isLost }: Failure): boolean {
+  return type === "no-reply" || isLost === true;
 }
 
 /**
@@ -55,15 +73,12 @@ export function dependsOnSpeed(failure: Failure): boolean {
 
 /** True if the final operations found the nodes behind: they lack a write, or fail a user's check. */
 export function isAboutConvergence(failure: Failure, history: readonly Operation[]): boolean {
-  if (failure.type !== FAILED_CHECK) return failure.kind === "missing";
-  const cited = new Set([...failure.atFault, ...failure.proof]);
-  return history.some(({ index, isFinal }) => isFinal && cited.has(index));
+  return failure.type === FAILED_CHECK ? citesFinal(failure, history) : failure.kind === "missing";
 }
 
-/** True for a failure that no amount of time or speed could have prevented. */
-export function isWrongAtOnce(failure: Failure, history: readonly Operation[]): boolean {
-  const { kind, type } = failure;
-  return type === "early-exit" || (kind === "safety" && !isAboutConvergence(failure, history));
+export function citesFinal({ atFault, proof }: Failure, history: readonly Operation[]): boolean {
+  const cited = new Set([...atFault, ...proof]);
+  return history.some(({ index, isFinal }) => isFinal && cited.has(index));
 }
 
 /** True if a single occurrence of the failure proves a bug, even if no rerun reproduces it. */
@@ -71,8 +86,10 @@ export function isSelfEvident(
   { trial, failure }: { readonly trial: Trial; readonly failure: Failure },
   base: TestOptions,
 ): boolean {
-  if (!isAboutConvergence(failure, trial.history)) return isWrongAtOnce(failure, trial.history);
-  return failure.type !== FAILED_FINAL_READ && hasNothingToWaitFor(trial, base);
+  const { kind, type } = failure;
+  if (!isAboutConvergence(failure, trial.history))
+    return type === "early-exit" || kind === "safety";
+  return type !== FAILED_FINAL_READ && hasNothingToWaitFor(trial, base);
 }
 
 /**
@@ -87,13 +104,7 @@ function hasNothingToWaitFor({ spec, outcome, verdict }: Trial, base: TestOption
 }
 
 /** A reply from a healthy node on a healthy machine takes far less than this. */
-const SLOW_REPLY_MS = 1000;
-
-/** True if the machine or the nodes were visibly slow during a real-time run. */
-export function showsSlowness({ spec, verdict }: Trial): boolean {
-  if (spec.clock === "virtual" || verdict === undefined) return false;
-  return verdict.timeoutCount > 0 || (verdict.requestLatenciesMs.at(-1) ?? 0) > SLOW_REPLY_MS;
-}
+export const SLOW_REPLY_MS = 1000;
 
 /** What Go, Java and ThreadSanitizer print when they detect unsynchronised access to memory. */
 const DATA_RACE_REPORT = /concurrent map |data race|ConcurrentModificationException/iu;
@@ -129,23 +140,28 @@ function mayHaveMissedLeader(
     .every((group) => new Set(group.map(({ node }) => node)).size < nodes.length);
 }
 
-/**
- * True if the node at fault, or else every node, sent clients nothing after the timeout that the
- * failure cites, and answered no final read. A node that replies late is slow, not silent.
- */
-function isSilent(
-  { outcome, recording }: Trial,
-  calls: readonly Call[],
-  { node, atFault }: Failure,
+/** A node that replies late, or answers one of its final reads, is slow rather than silent. */
+function isSilent(calls: readonly Call[], timeouts: readonly Timeout[], hang: Failure): boolean {
+  const answersFinal = (call: Call): boolean =>
+    call.invocation.isFinal === true && call.node === hang.node && !hasTimedOut(call);
+  return (
+    !hasRepliedSince(timeouts, hang) && (hang.silence !== undefined || !calls.some(answersFinal))
+  );
+}
+
+/** True if a request that the hang is about had a late reply. By default, after the cited timeout. */
+export function hasRepliedSince(
+  timeouts: readonly Timeout[],
+  hang: Failure,
+  sinceNs: number = citedTimeout(timeouts, hang)?.completion.timeNs ?? Infinity,
 ): boolean {
-  const isAtFault = (name: unknown): boolean => node === undefined || name === node;
-  const index = Math.max(...atFault);
-  const timeout = calls.find(({ invocation }) => invocation.index === index);
-  const sinceMs = outcome.originMs + (timeout?.completion.timeNs ?? Infinity) / 1e6;
-  const hasReplied = recording.events.some(({ type, src, dest, content, timeMs }) => {
-    const isReply = type === "send" && isClient(dest) && content["type"] !== "init_ok";
-    return isReply && isAtFault(src) && timeMs > sinceMs;
-  });
-  const finals = calls.filter((call) => call.invocation.isFinal && isAtFault(call.node));
-  return !hasReplied && finals.every(hasTimedOut);
+  return timeouts.some(
+    ({ call, replyNs = -Infinity }) =>
+      replyNs >= sinceNs && isAbout(hang, call.node, call.invocation.f),
+  );
+}
+
+/** The last of the timeouts that are at fault. */
+export function citedTimeout(timeouts: readonly Timeout[], { atFault }: Failure): Call | undefined {
+  return timeouts.findLast(({ call }) => atFault.includes(call.invocation.index))?.call;
 }

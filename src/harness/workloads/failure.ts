@@ -45,6 +45,18 @@ export interface Failure {
   readonly proof: readonly number[];
   /** True if the failure has no bearing on the verdict of `eddy test`. */
   readonly isOverlooked?: boolean;
+  /** Set for a hang that is not about a final read. */
+  readonly silence?: Silence;
+  /** True for a timeout that counts only if the request never gets a reply. */
+  readonly isLost?: boolean;
+}
+
+/** A run may end during a fault or an election, so only a longer run can prove a silence a hang. */
+interface Silence {
+  /** The type of the requests that time out, unless all of them do. */
+  readonly f: string | undefined;
+  /** True if a fault was active during each of the timeouts. */
+  readonly isUnderFaults: boolean;
 }
 
 /** The type of a failure in which data went unseen because final reads did not succeed. */

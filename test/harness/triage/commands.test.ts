@@ -156,12 +156,14 @@ test("a finding has its timeline and cause even if there is no time to shrink it
   expect(shown.run.explanation?.cause).toContain("dropped");
 });
 
-test("if the original run passes when it is repeated, the shrinker guesses no cause", async () => {
+test("if the original run passes when it is repeated, the shrinker says how its reruns differ", async () => {
   const args = `${PARTITIONED} --virtual --bin ${import.meta.path}`;
   const result = await shrinkInProcess(args, resending([0, 3000, 9000]), {
     originalNode: resending([]),
   });
-  expect(result).toMatchObject({ text: expect.stringMatching(/did not fail again\.$/u) });
+  expect(result).toMatchObject({
+    text: expect.stringContaining("did not fail again. Unlike the test, each rerun had a fresh"),
+  });
 });
 
 test("a node that answers everything but one kind of request has hung", async () => {

@@ -98,11 +98,12 @@ test("a real-time shrink keeps the bug, although less fails with a short recover
   expect(finding).toMatchObject({ status: "confirmed", failure: { kind: "safety" } });
 });
 
-test("a wrong result that never recurs is proven by the original run alone", async () => {
+test("a failed check that never recurs is not shrunk, and proves nothing", async () => {
   const args = `${SET_TEST} --time-limit 1 --rate 5 --seed 1`;
   const originalNode = gossipingSet(60_000);
-  expect(await shrinkInProcess(args, gossipingSet(2000), { originalNode })).toMatchObject({
-    proven: { type: "failed-check" },
+  expect(await shrinkInProcess(args, gossipingSet(2000), { originalNode })).toEqual({
+    reason: "not-reproduced",
+    text: expect.stringMatching(/Even the original run did not fail again\.$/u),
   });
 });
 

@@ -16,12 +16,14 @@ function run(makeNode: MakeNode, line: string, scenario = ""): Promise<Trial> {
 }
 
 /**
- * Returns the kinds of the run's suspects, which are the failures that slowness does not explain.
+ * Returns the kinds of the failures that slowness does not explain, and "lost" for a lost request.
  * The fuzzer derives its runs from a base test. Here the base test has no latency, so all of the
  * run's latency counts as added by the fuzzer.
  */
 function suspects(trial: Trial): string[] {
-  return suspectsIn(trial, { ...trial.spec, latencyMs: 0 }).map(({ kind }) => kind);
+  return suspectsIn(trial, { ...trial.spec, latencyMs: 0 }).map(({ kind, isLost }) =>
+    isLost ? "lost" : kind,
+  );
 }
 
 /**
@@ -74,7 +76,10 @@ test.each([
 
 test("a silence is a suspect however harsh the run is", async () => {
   const line = `${AVAILABLE} --latency 200`;
-  expect(suspects(await run(nodeWithRoundTrips(Infinity), line, GENERATE))).toEqual(["hang"]);
+  expect(suspects(await run(nodeWithRoundTrips(Infinity), line, GENERATE))).toEqual([
+    "hang",
+    "lost",
+  ]);
 });
 
 /** A node that replies to `generate` only after n1 has replied to a ping. */
@@ -92,6 +97,7 @@ test("a timeout is a suspect if the node was waiting for its peer during a parti
   expect(suspects(await run(makeDependentNode, AVAILABLE, `0s isolate n0; ${GENERATE}`))).toEqual([
     "availability",
     "hang",
+    "lost",
   ]);
 });
 

@@ -1,0 +1,92 @@
+/** Examines the runs of a replay. The saved failure, once seen, has to be confirmed or cleared. */
+
+import { type Trial } from "../pool/pool.ts";
+import { type RunSpec } from "../spec.ts";
+import { failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
+import { isCleared } from "../triage/clear.ts";
+import {
+  confirm,
+  type Confirmation,
+  type ConfirmOptions,
+  type Finding,
+  type Suspect,
+} from "../triage/confirm.ts";
+import { milderRun } from "../triage/mild.ts";
+import { type RerunContext } from "../triage/rerun.ts";
+import { mayBeDueToSharedFiles, suspectsIn, variantOf } from "../triage/suspects.ts";
+import { type Failure } from "../workloads/failure.ts";
+
+export function isSaved(failure: Failure, saved: Failure | undefined): boolean {
+  return saved !== undefined && isSameFailure(failure, saved);
+}
+
+export class Examiner {
+  /** A failure that was neither confirmed nor dismissed. The saved one takes precedence. */
+  undecided: Suspect | undefined;
+  dismissedCount = 0;
+  /** True if a failure may be due to runs that overlapped. */
+  hasClashed = false;
+  /** A run to judge as well, because only its harshness excuses the saved timeout in this one. */
+  milder: RunSpec | undefined;
+  readonly #saved: Failure | undefined;
+  readonly #context: RerunContext;
+  /** The timeouts, other than the saved one, that have been cleared. Each check takes a long run. */
+  readonly #harmless = new Set<string>();
+
+  constructor(saved: Failure | undefined, context: RerunContext) {
+    this.#saved = saved;
+    this.#context = context;
+  }
+
+  /** Goes through a run's failures until one is confirmed. `gather` says what other runs show. */
+  async examine(
+    runNumber: number,
+    trial: Trial,
+    gather: (suspect: Suspect) => Promise<ConfirmOptions>,
+  ): Promise<Finding | undefined> {
+    const { base } = this.#context;
+    const failures = failuresIn(trial);
+    const suspects = suspectsIn(trial, base, Infinity, failures);
+    const seen = failures.filter((failure) => isSaved(failure, this.#saved));
+    const suspected = suspects.filter((failure) => isSaved(failure, this.#saved));
+    if (seen.some(isTimeout) && suspected.every(({ isLost }) => isLost)) {
+      this.milder ??= milderRun(trial, base);
+    }
+    // A lost request stands for all the timeouts that break an availability goal.
+    const excused = suspected.some(({ isLost }) => isLost) ? [] : seen;
+    const distinct = new Map<string, Failure>();
+    for (const failure of [...suspected, ...suspects, ...excused]) {
+      distinct.getOrInsert(keyOf(failure), failure);
+    }
+    for (const [key, failure] of distinct) {
+      const suspect = { runNumber, trial, failure };
+      const confirmation = this.#harmless.has(key)
+        ? "cleared"
+        : suspects.includes(failure)
+          ? await confirm(suspect, this.#context, await gather(suspect))
+          : "unrepeated";
+      if (typeof confirmation === "object") return confirmation;
+      await this.#settle(suspect, confirmation);
+    }
+    return undefined;
+  }
+
+  async #settle(suspect: Suspect, confirmation: Exclude<Confirmation, Finding>): Promise<void> {
+    const { trial, failure } = suspect;
+    const isTheSaved = isSaved(failure, this.#saved);
+    const isSettled = this.undecided !== undefined && isSaved(this.undecided.failure, this.#saved);
+    const isDismissed =
+      confirmation === "cleared" ||
+      (confirmation === "unrepeated" &&
+        (!isTheSaved || (!isSettled && (await isCleared(suspect, this.#context)))));
+    if (confirmation === "cleared" && !isTheSaved) this.#harmless.add(keyOf(failure));
+    if (isDismissed && !this.#context.signal.aborted) this.dismissedCount++;
+    else if (this.undecided === undefined || (isTheSaved && !isSettled)) this.undecided = suspect;
+    this.hasClashed ||= mayBeDueToSharedFiles(trial, failure);
+  }
+}
+
+/** One node's reply does not clear another node's hang. */
+function keyOf(failure: Failure): string {
+  return `${variantOf(failure)} ${failure.kind === "hang" ? failure.node : ""}`;
+}

@@ -1,0 +1,41 @@
+/** Looks in a run's journal for the replies that its history lacks, because they came too late. */
+
+import { isClient } from "../../node/message.ts";
+import { hasTimedOut, type Call } from "../history/calls.ts";
+import { type Trial } from "../pool/pool.ts";
+import { historyTimeNs, linkCalls } from "./calls.ts";
+import { findExchanges, type Exchange } from "./exchanges.ts";
+
+/** A call that timed out. */
+export interface Timeout {
+  readonly call: Call;
+  /** When the node did reply, as a time in the history. Undefined if the journal has no reply. */
+  readonly replyNs: number | undefined;
+}
+
+/** Returns the timeouts in invocation order. */
+export function findTimeouts(trial: Trial): readonly Timeout[] {
+  const exchanges = clientExchanges(trial);
+  const { calls, requests } = linkCalls(trial, exchanges);
+  const byClient = Map.groupBy(exchanges, ({ request }) => request.src);
+  return calls.filter(hasTimedOut).map((call) => {
+    // A call may send several requests in turn, and then it is the last one that timed out.
+    const own = byClient.get(requests.get(call)?.request.src ?? "");
+    const reply = own?.findLast(
+      ({ request }) => historyTimeNs(trial, request.timeMs) < call.completion.timeNs,
+    )?.reply;
+    return { call, replyNs: reply && historyTimeNs(trial, reply.timeMs) };
+  });
+}
+
+/** The longest that a node took to reply to a client, whether in time or not. It includes `init`. */
+export function slowestReplyMs(trial: Trial): number {
+  return clientExchanges(trial).reduce(
+    (slowest, { request, reply = request }) => Math.max(slowest, reply.timeMs - request.timeMs),
+    0,
+  );
+}
+
+function clientExchanges({ recording }: Trial): readonly Exchange[] {
+  return findExchanges(recording.events.filter(({ src, dest }) => isClient(src) || isClient(dest)));
+}
