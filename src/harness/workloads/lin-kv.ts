@@ -292,8 +292,8 @@ function describeUnknown({ key, verdict }: KeyVerdict): string[] {
 
 /**
  * Explains why a key is not linearizable. The text gives the impossible reply, the values that the
- * register could have held, and the writes that set those values. With a `budget`, it also gives the
- * earlier replies that rule out other orders.
+ * register could have held, and the write that set the value if only one can have. With a `budget`,
+ * it also gives the earlier replies that rule out other orders.
  */
 function describeFailure(
   { key, operations, failed, verdict }: KeyVerdict,
@@ -314,16 +314,14 @@ function describeFailure(
   const changes = operations.filter(({ call }) => call.kind !== "read");
   const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
   const setters = possible.flatMap((value) => past.findLast((op) => setsValue(value, op)) ?? []);
-  if (setters.length > 0)
-    sentences.push(`The value was set by ${formatList(setters.map(describeOperation), "or")}.`);
+  const setter = setters.find((op) => possible.length === 1 && isLastSetter(op, wrong, past));
+  if (setter !== undefined) sentences.push(`The value was set by ${describeOperation(setter)}.`);
   const isUnexplained = !couldHoldNeeded && !changes.some((op) => setsValue(needed, op));
   const rejected = failed.filter(
     (op) => isUnexplained && op.invoked < completion.index && setsValue(needed, op),
   );
   if (rejected.length > 0) sentences.push(describeRejected(rejected));
-  const concurrent = past
-    .filter((op) => !setters.includes(op) && (op.completed ?? Infinity) > wrong.invoked)
-    .toReversed();
+  const concurrent = past.filter((op) => !precedes(op, wrong)).toReversed();
   if (concurrent.length > 0) {
     sentences.push(`Concurrent operations: ${formatList(concurrent.map(describeOperation))}.`);
   }
@@ -333,6 +331,22 @@ function describeFailure(
   const named = [setters, rejected, concurrent].flatMap((list) => list.slice(0, MAX_LISTED_ITEMS));
   const calls = [...decisive, ...sources, ...named, wrong];
   return [{ text: sentences.join(" "), calls, atFault: [wrong] }];
+}
+
+/** True if, in every order, `setter` is the last of `changes` to set its value before `reply`. */
+function isLastSetter(
+  setter: KeyOperation,
+  reply: KeyOperation,
+  changes: readonly KeyOperation[],
+): boolean {
+  const { call } = setter;
+  const value = call.kind === "cas" ? call.to : call.value;
+  const others = changes.filter((op) => op !== setter && setsValue(value, op));
+  return precedes(setter, reply) && others.every((op) => precedes(op, setter));
+}
+
+function precedes({ completed = Infinity }: KeyOperation, { invoked }: KeyOperation): boolean {
+  return completed < invoked;
 }
 
 /** The value that the register must have held for a read or a cas to succeed. */
@@ -362,7 +376,9 @@ function describeDecisive(
   return second === undefined &&
     isOnlySource &&
     (source.completed ?? Infinity) > first.completion.index
-    ? [`The ${describeOperation(source)} had already taken effect when ${describeReply(first)}.`]
+    ? [
+        `The ${describeOperation(source)} must already have taken effect when ${describeReply(first)}.`,
+      ]
     : [`Other orders are ruled out because ${formatList(decisive.map(describeReply))}.`];
 }
 

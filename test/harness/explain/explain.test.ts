@@ -125,9 +125,9 @@ test("a run that a search checked quickly is explained with its whole proof", as
     ...trial,
     verdict: checkRun(trial.history, { ...trial.run, judgedWith }).verdict,
   };
-  expect(failuresIn(quick)[0]?.text).not.toContain("already taken effect");
+  expect(failuresIn(quick)[0]?.text).not.toContain("taken effect");
   expect(explainTrial(quick)?.symptom).toEndWith(
-    "had already taken effect when n0 read 4 (at 0.100 s).",
+    "must already have taken effect when n0 read 4 (at 0.100 s).",
   );
 });
 

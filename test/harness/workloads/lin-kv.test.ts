@@ -32,8 +32,8 @@ describe("lin-kv histories that Maelstrom has checked", () => {
       [
         "key 0 is not linearizable: n1 read 1 (process 1, 0.005 to 0.006 s). " +
           "At that point the value could only have been 2. " +
-          "The value was set by write 2 at n0 (process 0, 0.002 to 0.007 s). " +
-          "The write 2 at n0 (process 0, 0.002 to 0.007 s) had already taken effect when n1 read 2 (process 1, 0.003 to 0.004 s).",
+          "Concurrent operations: write 2 at n0 (process 0, 0.002 to 0.007 s). " +
+          "The write 2 at n0 (process 0, 0.002 to 0.007 s) must already have taken effect when n1 read 2 (process 1, 0.003 to 0.004 s).",
       ],
       [
         "key 0 is not linearizable: n0 read 3 (process 0, 1.866 to 1.868 s). " +
@@ -81,9 +81,9 @@ describe("the lin-kv checker", () => {
     expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 0 is not linearizable: n2 acknowledged a cas from 1 to 3 (process 2, 0.003 to 0.006 s). " +
         "The value could have been 1, 2 or 4 at that point, but no ordering is consistent with both " +
-        "this cas and the other replies. The value was set by write 1 at n0 (process 0, 0.000 to 0.001 s), " +
-        "cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s) or write 4 at n0 (process 3, invoked at " +
-        "0.004 s, indeterminate). Other orders are ruled out because n1 acknowledged a cas from 1 to 2 " +
+        "this cas and the other replies. Concurrent operations: write 4 at n0 (process 3, invoked at " +
+        "0.004 s, indeterminate) and cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s). " +
+        "Other orders are ruled out because n1 acknowledged a cas from 1 to 2 " +
         "(process 1, 0.002 to 0.005 s).",
     ]);
   });
@@ -103,6 +103,18 @@ describe("the lin-kv checker", () => {
         "The value was set by cas from 2 to 1 at n1 (process 1, 0.002 to 0.004 s). " +
         "Other orders are ruled out because n2 acknowledged a cas from 2 to 2 (process 2, 0.003 to 0.005 s).",
     ]);
+  });
+
+  test.each([
+    ["the write is indeterminate", "0 invoke write [0 1]"],
+    ["an indeterminate write of it came later", "0 does write [0 1]\n2 invoke write [0 1]"],
+    ["an indeterminate write of it came earlier", "2 invoke write [0 1]\n0 does write [0 1]"],
+    ["there are several possible values", "0 does write [0 1]\n2 invoke write [0 3]"],
+  ])("does not say what set the value if %s", (_, writes) => {
+    const [text] = reasonTexts(
+      checkWorkload("lin-kv", parseShorthand(`${writes}\n${reads(2, 1)}`)),
+    );
+    expect(text).toMatch(/could only have been [^.]+\. Concurrent operations: .*indeterminate/u);
   });
 
   test.each([0, 1000])(
