@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../node/errors.ts";
 import { isObject } from "../../node/json.ts";
+import { isClient } from "../../node/message.ts";
 import { hasTimedOut, type Call } from "../history/calls.ts";
 import { EdnMap, Float, getItems, toJson, writeEdn, type Edn } from "../history/edn.ts";
 import { operationValue } from "../history/history.ts";
@@ -13,6 +14,7 @@ import { type PacketContent } from "../run/network.ts";
 import { parseFirstValue, withExactNumbers } from "../run/wire.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { describeKeyRequest, show } from "../workloads/requests.ts";
+import { isAfterTimeout } from "../journal/calls.ts";
 import { isError, payloadOf, type Exchange, type Message } from "../journal/exchanges.ts";
 
 const MAX_FIELDS_LENGTH = 48;
@@ -25,7 +27,7 @@ export function describeExchanges(trial: Trial, same: readonly Exchange[], call?
   if (call !== undefined && reply === undefined) {
     return describeCall(trial, call, first) + (request.dropCount > 0 ? " (dropped)" : "");
   }
-  if (call !== undefined && reply !== undefined && hasTimedOut(call)) {
+  if (call !== undefined && reply !== undefined && isAfterTimeout(trial, call, reply)) {
     const delayMs = Math.round(reply.timeMs - request.timeMs);
     return `${describeCall(trial, call, first)} (${delayMs} ms, after the timeout)`;
   }
@@ -116,10 +118,12 @@ function describeError({ code }: PacketContent): string {
 
 /** Says what became of a message, unless it was simply delivered once. */
 function describeFate({ recording }: Trial, message: Message, subject: string): string[] {
-  const { deliveryCount, dropCount } = message;
+  const { dest, deliveryCount, dropCount } = message;
   if (deliveryCount > 1) return [`${subject}delivered twice`];
   if (deliveryCount > 0) return dropCount > 0 ? [`${subject}duplicate dropped`] : [];
-  if (dropCount > 0) return [`${subject}dropped`];
+  // Faults spare the messages to clients.
+  const reason = isClient(dest) ? ": the client had disconnected" : "";
+  if (dropCount > 0) return [`${subject}dropped${reason}`];
   return [`${subject}${recording.omittedEvents > 0 ? "fate not recorded" : "still in flight"}`];
 }
 

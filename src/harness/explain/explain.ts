@@ -4,8 +4,8 @@
  */
 
 import { isClient } from "../../node/message.ts";
-import { hasTimedOut } from "../history/calls.ts";
 import { formatDuration, pluralize, toSentence } from "../history/text.ts";
+import { isAfterTimeout } from "../journal/calls.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
 import { type Recording } from "../run/recording.ts";
 import { type RunSpec } from "../spec.ts";
@@ -100,12 +100,14 @@ function explainAttempt(evidence: Evidence<Trial>, shown: FailedAttempt<Trial>):
   };
 }
 
-function describeLateReply({ atFault, requests }: LinkedRun): string | undefined {
-  const timedOut = atFault.filter(hasTimedOut).flatMap((call) => requests.get(call) ?? []);
-  const { request, reply } = timedOut.find((exchange) => exchange.reply !== undefined) ?? {};
-  if (request === undefined || reply === undefined) return undefined;
-  const delay = formatDuration(reply.timeMs - request.timeMs);
-  return `${reply.src} replied after ${delay}, when the client had already timed out.`;
+function describeLateReply({ trial, atFault, requests }: LinkedRun): string | undefined {
+  for (const call of atFault) {
+    const { request, reply } = requests.get(call) ?? {};
+    if (!request || !reply || !isAfterTimeout(trial, call, reply)) continue;
+    const delay = formatDuration(reply.timeMs - request.timeMs);
+    return `${reply.src} replied after ${delay}, when the client had already timed out.`;
+  }
+  return undefined;
 }
 
 function describeSetting({ nodes, latencyMs, latencyDistribution }: RunSpec): string {

@@ -1,10 +1,10 @@
 /** Links the operations in a run's history to its journal. */
 
 import { isClient } from "../../node/message.ts";
-import { pairCalls, type Call } from "../history/calls.ts";
+import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
 import { type Trial } from "../pool/pool.ts";
 import { getWorkload } from "../workloads/index.ts";
-import { type Exchange } from "./exchanges.ts";
+import { type Exchange, type Message } from "./exchanges.ts";
 
 export interface LinkedCalls {
   /** The calls that sent a request, in invocation order. */
@@ -24,6 +24,11 @@ export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedC
 /** Converts a time in the journal to one in the history, rounding it as the history does. */
 export function historyTimeNs({ outcome }: Trial, timeMs: number): number {
   return Math.round((timeMs - outcome.originMs) * 1e6);
+}
+
+/** A call that timed out may still have had a timely reply, if it sends several requests. */
+export function isAfterTimeout(trial: Trial, call: Call, reply: Message): boolean {
+  return hasTimedOut(call) && historyTimeNs(trial, reply.timeMs) >= call.completion.timeNs;
 }
 
 /**

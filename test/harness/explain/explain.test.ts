@@ -150,3 +150,27 @@ test("a timeout is explained by the late reply, if there was one", async () => {
     cause: "n0 replied after 5.5 s, when the client had already timed out.",
   });
 });
+
+/** Answers a poll at once, but never the commit that follows it. */
+const uncommittingLog: NodeFactory = (host) => {
+  const node = new Node(host);
+  const replies = {
+    send: { offset: 0 },
+    poll: { msgs: { a: [[0, 7]] } },
+    list_committed_offsets: { offsets: {} },
+  };
+  for (const [type, fields] of Object.entries(replies)) {
+    node.on(type, (request) => node.reply(request, { type: `${type}_ok`, ...fields }));
+  }
+  node.on("commit_offsets", () => {});
+  return node;
+};
+
+test("a prompt reply is not called late if the operation's next request timed out", async () => {
+  const scenario =
+    '0s ask n0 {"type":"send","key":"a","msg":7}; 100ms ask n0 {"type":"poll","offsets":{"a":0}}';
+  const args = "-w kafka --node-count 1 --availability total";
+  const { rows = [], cause } = explainTrial(await run(args, scenario, uncommittingLog)) ?? {};
+  expect(rows.find(({ isAtFault }) => isAtFault)?.text).toEndWith("(0 ms)");
+  expect(cause).toBe("");
+});

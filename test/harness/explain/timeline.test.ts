@@ -144,6 +144,27 @@ test("a reply that came after its client had left is shown as late", async () =>
   ]);
 });
 
+/** Sends each reply again 10 ms later. */
+const repeater: NodeFactory = (host) => {
+  const node = new Node(host);
+  node.on("generate", ({ src, body }) => {
+    const reply = { type: "generate_ok", id: 1, in_reply_to: body["msg_id"] };
+    const send = (): void => host.write(JSON.stringify({ src: "n0", dest: src, body: reply }));
+    send();
+    node.after(10, send);
+  });
+  return node;
+};
+
+test("a second reply is shown as dropped because its client had left", async () => {
+  const trial = await run(
+    "-w unique-ids --node-count 1",
+    '0s ask n0 {"type":"generate"}',
+    repeater,
+  );
+  expect(lines(trial).at(-1)).toEndWith("generate_ok 1 (dropped: the client had disconnected)");
+});
+
 test("marks the final read of every node that lacks a value", async () => {
   const marked = lines(await run("--node-count 12", "0s broadcast 7 at n0", loner())).filter(
     (line) => line.startsWith("✗"),
