@@ -1,6 +1,14 @@
 /** Renders transaction anomalies as Elle-compatible EDN and as human-readable explanations. */
 
-import { EdnList, Keyword, ednMap, type Edn, type EdnMap } from "../../history/edn.ts";
+import {
+  EdnList,
+  Keyword,
+  ednMap,
+  isEqual,
+  isVector,
+  type Edn,
+  type EdnMap,
+} from "../../history/edn.ts";
 import { formatValue } from "../../history/text.ts";
 import { type Anomaly, type Cycle } from "../checker.ts";
 import { completionToEdn, toTaggedOperation, formatCallTimes } from "../../history/calls.ts";
@@ -189,7 +197,7 @@ function describeCycle(steps: readonly ExplainedStep[]): string {
     ...definitions,
     ...edges,
     ...findOrderWitnesses(steps).map(
-      (one) => `The order of the appends is known from: ${formatTransaction(one)}`,
+      (one) => `The order of the appends is inferred from: ${formatTransaction(one)}`,
     ),
   ]);
 }
@@ -199,22 +207,30 @@ function describeEdge(
   first: string,
   second: string,
 ): string {
-  if (dependency !== undefined) {
-    const { source: before, target: after } = dependency;
-    const isList = [before, after].some(({ transaction: { mops }, index }) => {
-      return mops[index]?.[0].name === "append";
-    });
-    const key = formatKey(dependency.key);
-    const value = formatValue(before.value);
-    const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
-    const action = before.isRead ? `read ${key} = ${value}` : wrote;
-    const later = formatValue(after.value);
-    // Here and in the text below, "later" refers to the key's version order, not to real time.
-    const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
-    return `${first} ${action}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
-  }
+  if (dependency !== undefined) return describeDependency(dependency, first, second);
   if (edgeType === "process") return `process ${source.process} executed ${first} first`;
   const ns = target.invocation.timeNs - source.completion.timeNs;
   const gap = ns > 0 ? `${(ns / 1e6).toFixed(1)} ms ` : "";
   return `${first} completed ${gap}before ${second} was invoked`;
+}
+
+function describeDependency(dependency: Dependency, first: string, second: string): string {
+  const { from, to, source, target } = dependency;
+  const isList = [source, target].some(({ transaction: { mops }, index }) => {
+    return mops[index]?.[0].name === "append";
+  });
+  const key = formatKey(dependency.key);
+  const value = formatValue(source.value);
+  const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
+  const action = `${first} ${source.isRead ? `read ${key} = ${value}` : wrote}`;
+  if (target.isRead) return `${action}, and ${second} read it`;
+  // "Later" and "after" refer to the key's version order, not to real time.
+  const later = formatValue(target.value);
+  if (!isList) return `${action}, and ${second} wrote the later version ${later}`;
+  const lacks = `lacks ${second}'s append of ${later}`;
+  const isSeen = isVector(source.value) && source.value.some((item) => isEqual(item, to.value));
+  if (source.isRead && !isSeen) return `${action}, which ${lacks}`;
+  return to.isUnread
+    ? `${action}, and a read that has ${formatValue(from.value)} ${lacks}, so that append was lost or ordered later`
+    : `${action}, and ${second} appended ${later} after that`;
 }

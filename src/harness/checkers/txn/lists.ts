@@ -92,6 +92,7 @@ function inferVersions(use: KeyUse): { readonly versions: Versions; readonly ord
     previous = version;
   }
   previous.successors.push(...others);
+  for (const version of others) version.isUnread = true;
   // A key with a single append has a known order even without a read.
   return { versions, order: others.length === 1 && order.size === 0 ? new Set(others) : order };
 }

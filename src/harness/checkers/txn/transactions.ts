@@ -83,6 +83,8 @@ export interface Version {
   readonly readers: Access[];
   /** The versions that directly follow this one in the version order. */
   successors: Version[];
+  /** True if the longest read of a list lacks this element, which is therefore ordered last. */
+  isUnread?: boolean;
   /** The number of invocations that write this version, whatever their outcome. */
   attemptCount: number;
   /** A failed transaction that wrote this version. */
@@ -169,7 +171,7 @@ export interface Dependency {
   readonly to: Version;
   readonly source: Access;
   readonly target: Access;
-  /** The transaction that read `to` after `from`, if the dependency rests on that. */
+  /** The transaction whose read has `from` and puts `to` later, if the dependency rests on that. */
   readonly orderedBy: Transaction | undefined;
 }
 

@@ -19,7 +19,7 @@ describe("explanations of list-append anomalies", () => {
   T1 = append 1 to key 1, append 1 to key 2 (process 0, 0.000 to 0.002 s)
   T2 = read key 1 = [1], read key 2 = nil (process 1, 0.001 to 0.003 s)
   T1 precedes T2, because T1 appended 1 to key 1, and T2 read it.
-  But T2 precedes T1, because T2 read key 2 = nil, and T1 appended 1 after that.`,
+  But T2 precedes T1, because T2 read key 2 = nil, which lacks T1's append of 1.`,
     );
   });
 
@@ -31,9 +31,39 @@ describe("explanations of list-append anomalies", () => {
       `G-single-item-realtime: dependency cycle between 2 transactions
   T1 = read key 1 = nil (process 1, 0.002 to 0.003 s)
   T2 = append 1 to key 1 (process 0, 0.000 to 0.001 s)
-  T1 precedes T2, because T1 read key 1 = nil, and T2 appended 1 after that.
+  T1 precedes T2, because T1 read key 1 = nil, which lacks T2's append of 1.
   But T2 precedes T1, because T2 completed 1.0 ms before T1 was invoked.`,
     );
+  });
+
+  test.each([
+    ["[3 2]", "T2 appended 2 after that"],
+    ["[3]", "a read that has 3 lacks T2's append of 2, so that append was lost or ordered later"],
+  ])("say what a read of %s shows about the order of two appends", (list, evidence) => {
+    const lines = `
+      0 does txn [[:append 0 2]]
+      1 does txn [[:append 0 3]]
+      2 invoke txn [[:r 0 nil]]
+      2 ok txn [[:r 0 ${list}]]`;
+    expect(explain("txn-list-append", lines)).toStartWith(
+      `G0-realtime: dependency cycle between 2 transactions
+  T1 = append 3 to key 0 (process 1, 0.002 to 0.003 s)
+  T2 = append 2 to key 0 (process 0, 0.000 to 0.001 s)
+  T1 precedes T2, because T1 appended 3 to key 0, and ${evidence}.
+  But T2 precedes T1, because T2 completed 1.0 ms before T1 was invoked.
+  The order of the appends is inferred from: read key 0 = ${list} (process 2, 0.004 to 0.005 s)`,
+    );
+  });
+
+  test("do not say that a read lacks an element that it has out of order", () => {
+    const lines = `
+      0 does txn [[:append 0 1]]
+      0 does txn [[:append 0 2]]
+      1 invoke txn [[:r 0 nil]]
+      1 ok txn [[:r 0 [2 1]]]
+      2 invoke txn [[:r 0 nil]]
+      2 ok txn [[:r 0 [1 2]]]`;
+    expect(explain("txn-list-append", lines)).toMatch(/= \[2 1\], and T\d appended 2 after that/u);
   });
 
   test("name the offending read and the write it observed", () => {
