@@ -5,7 +5,7 @@
 
 import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
-import { isServer } from "../../node/services.ts";
+import { isServer, isService } from "../../node/services.ts";
 import { type Json } from "../history/edn.ts";
 import { excerpt, formatDuration, formatList } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
@@ -67,14 +67,16 @@ function explainSilence(events: Events, node: string): string {
 
 /**
  * Explains where a node got a value that it wrongly returned. The value either occurs twice in one
- * read ("repeated"), or was never added ("phantom").
+ * read ("repeated"), or was never added ("phantom"). The subject is the first such reply,
+ * which may have gone to a peer long before the read at fault.
  */
 function explainBadRead(events: Events, { type, value }: Failure, display: Display): string {
   const occurrences = type === "repeated" ? 2 : 1;
   const index = events.findIndex(
-    ({ content }) => valuesRead(content).filter((item) => item === value).length >= occurrences,
+    ({ src, content }) =>
+      !isService(src) && valuesRead(content).filter((item) => item === value).length >= occurrences,
   );
-  const node = events[index]?.src;
+  const { src: node, dest = "" } = events[index] ?? {};
   if (node === undefined) return "";
   const earlier = events.slice(0, index);
   const [first, second] = receivedBy(node, sinceLastStart(earlier, node)).filter(
@@ -85,15 +87,15 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
   // therefore prove nothing unless they account for every copy of the value in the read.
   if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
-  const returned = `${node} returned value ${shown}`;
+  const returned = `${node} returned value ${shown} to ${describeEndpoint(dest)}`;
   if (first === undefined)
-    return `${returned}, but received no message from a peer that contains it.`;
+    return `${returned} before it had received any message from a peer that contains it.`;
   const source = describeEndpoint(first.src);
   if (type === "phantom") {
     return `${returned} after receiving this from ${source}:\n    ${excerpt(first.body)}`;
   }
   if (second === undefined)
-    return `${returned} twice, but received only one message that contains it, from ${source}.`;
+    return `${returned} twice in one reply, when it had received only one message that contains it, from ${source}.`;
   const other = describeEndpoint(second.src);
   const sources = source === other ? `twice from ${source}` : `from ${source} and from ${other}`;
   return `${node} received value ${shown} ${sources}, ${formatDuration(second.timeMs - first.timeMs)} apart.`;
@@ -113,7 +115,8 @@ interface Loss {
  */
 function explainLoss(events: Events, { node, value, add }: Loss, display: Display): string {
   const shown = excerpt(JSON.stringify(display(value)));
-  const finalRead = events.findLast(isDelivery(node, "read"));
+  // Nodes may also send reads to each other.
+  const finalRead = events.filter(({ src }) => isClient(src)).findLast(isDelivery(node, "read"));
   if (finalRead === undefined) return "";
   const before = events.slice(0, events.indexOf(finalRead));
   const carriers = before.filter(({ dest, content }) => isServer(dest) && carries(content, value));
@@ -123,14 +126,14 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const recent = new Set(incarnation);
   const ignored = delivered.find((event) => recent.has(event));
   if (ignored !== undefined) {
-    const reads = events.flatMap(({ type, src, content }) =>
-      type === "send" && src === node && content["type"] === "read_ok" ? [valuesRead(content)] : [],
-    );
-    const last = reads.at(-1);
+    const isReadReply = ({ type, src, content }: NetworkEvent): boolean =>
+      type === "send" && src === node && content["type"] === "read_ok";
+    const hasValue = ({ content }: NetworkEvent): boolean => valuesRead(content).includes(value);
+    const reply = events.filter(isReadReply).find((event) => isReplyTo(finalRead, event));
     // The value may have vanished from an earlier read and then come back.
-    if (last === undefined || last.includes(value)) return "";
-    const earlier = reads.some((read) => read.includes(value)) ? " (an earlier read had it)" : "";
-    const returned = excerpt(JSON.stringify(last.map(display)));
+    if (reply === undefined || hasValue(reply)) return "";
+    const earlier = before.filter(isReadReply).some(hasValue) ? " (an earlier read had it)" : "";
+    const returned = excerpt(JSON.stringify(valuesRead(reply.content).map(display)));
     return `${node} received value ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${returned}${earlier}.`;
   }
   const [forgotten] = delivered;
@@ -230,6 +233,10 @@ function receivedBy(node: string, events: Events): Events {
 function isDelivery(node: string, messageType: string): (event: NetworkEvent) => boolean {
   return ({ type, dest, content }) =>
     type === "recv" && dest === node && content["type"] === messageType;
+}
+
+function isReplyTo(request: NetworkEvent, { dest, content }: NetworkEvent): boolean {
+  return dest === request.src && content["in_reply_to"] === request.content["msg_id"];
 }
 
 function sinceLastStart(events: Events, node: string): Events {

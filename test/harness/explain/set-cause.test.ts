@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { type NetworkEvent } from "../../../src/harness/run/recording.ts";
 import { type Failure } from "../../../src/harness/workloads/failure.ts";
 import { setCause } from "../../../src/harness/explain/set-cause.ts";
+import { deliver, type Sent } from "./journal.ts";
 
 const MISSING: Failure = {
   kind: "missing",
@@ -124,5 +125,59 @@ test("does not blame a final read that returned the value", () => {
     received("c2", "read"),
     { ...reply, content: { type: "read_ok", messages: [7001] } },
   ];
+  expect(setCause(events, MISSING)).toBe("");
+});
+
+const STARTED: readonly Sent[] = [
+  ["c0", "n1", { type: "init" }],
+  ["c1", "n1", { type: "broadcast", message: 7001 }],
+];
+
+function read(reader: string, node: string, messages: readonly number[]): readonly Sent[] {
+  return [
+    [reader, node, { type: "read", msg_id: 1 }],
+    [node, reader, { type: "read_ok", in_reply_to: 1, messages }],
+  ];
+}
+
+test.each([
+  [
+    "phantom",
+    -1,
+    "n1 returned value -1 to n0 before it had received any message from a peer that contains it.",
+  ],
+  [
+    "repeated",
+    7001,
+    "n1 returned value 7001 to n0 twice in one reply, when it had received only one message that contains it, from a client.",
+  ],
+])("dates a %s value to its first reply, if a peer later sent it back", (type, value, cause) => {
+  const values = [7001, value];
+  const reads = [read("n0", "n1", values), read("n1", "n0", values), read("c2", "n1", values)];
+  const events = deliver([...STARTED, ...reads.flat()]);
+  expect(setCause(events, { ...MISSING, kind: "safety", type, value })).toBe(cause);
+});
+
+test("does not blame a service for a phantom that a node stored there", () => {
+  const events = deliver([
+    ...STARTED,
+    ["n1", "lin-kv", { type: "write", value: [-1] }],
+    ["lin-kv", "n1", { type: "read_ok", value: [-1] }],
+    ...read("c2", "n1", [-1]),
+  ]);
+  expect(setCause(events, { ...MISSING, kind: "safety", type: "phantom", value: -1 })).toStartWith(
+    "n1 returned value -1 to a client after receiving this from lin-kv",
+  );
+});
+
+test("does not take a peer's read for the final read", () => {
+  const events = deliver([...STARTED, ...read("c2", "n1", [5]), ...read("n0", "n1", [6])]);
+  expect(setCause(events, MISSING)).toEndWith("but its final read returned [5].");
+});
+
+test("does not take an earlier reply for that of an unanswered final read", () => {
+  const finalRead: Sent = ["c2", "n1", { type: "read", msg_id: 2 }];
+  const gossip: Sent = ["n1", "n0", { type: "gossip" }];
+  const events = deliver([...STARTED, ...read("c2", "n1", []), finalRead, gossip]);
   expect(setCause(events, MISSING)).toBe("");
 });

@@ -130,7 +130,7 @@ describe("shrinking a buggy broadcast node", () => {
       "A read returned value 1, which no client had added",
       2,
       "0s broadcast 7000000 at n0",
-      'n1 returned value 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
+      'n1 returned value 1 to a client after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
     ]);
   });
 
