@@ -97,16 +97,21 @@ export function formatPercentDown(fraction: number): string {
   return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }
 
+/** A note to follow the description of the first item. Empty if there are no others. */
+export function describeRest({ length }: readonly unknown[], plural: string): string {
+  return length > 1 ? ` (the first of ${length} such ${plural})` : "";
+}
+
 /** Describes each of the first `limit` items. One last entry describes all the other items. */
 export function describeFirstFew<Item, Description = string>(
   items: readonly Item[],
   describe: (item: Item) => Description,
-  describeRest: (rest: readonly Item[]) => Description,
+  describeOthers: (rest: readonly Item[]) => Description,
   limit = 3,
 ): Description[] {
   const rest = items.slice(limit);
   const described = items.slice(0, limit).map((item) => describe(item));
-  return rest.length > 0 ? [...described, describeRest(rest)] : described;
+  return rest.length > 0 ? [...described, describeOthers(rest)] : described;
 }
 
 interface ValueRange {

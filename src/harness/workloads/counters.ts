@@ -11,7 +11,7 @@ import { INTEGER } from "../run/clients.ts";
 import { EdnList, ednMap, fromJson, toMapKey, type Edn } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type StaleRead } from "../run/services.ts";
-import { formatList, formatValue, pluralize } from "../history/text.ts";
+import { describeRest, formatList, formatValue, pluralize } from "../history/text.ts";
 import {
   compareNodes,
   isCompleted,
@@ -153,10 +153,9 @@ function findUnwrittenRead(calls: readonly Call[]): AnomalyExample[] {
   const [first] = wrong;
   if (first === undefined) return [];
   const { call, bound } = first;
-  const more = wrong.length > 1 ? ` (the first of ${wrong.length} such reads)` : "";
   const text =
     `${formatNode(call.node)} read ${formatValue(call.completion.value)} (${formatCallTimes(call)}), ` +
-    `although the adds sent by then could total ${bound}${more}`;
+    `although the adds sent by then could total ${bound}${describeRest(wrong, "reads")}`;
   const adds = calls.filter(
     ({ invocation }) => invocation.f === "add" && invocation.index < call.completion.index,
   );

@@ -2,7 +2,7 @@
 
 import { formatCallTimes, formatNode } from "../../history/calls.ts";
 import { isEqual, isVector, toJsonString, toMapKey } from "../../history/edn.ts";
-import { excerpt, formatValue } from "../../history/text.ts";
+import { describeRest, excerpt, formatValue } from "../../history/text.ts";
 import { GARBAGE_READ, MISMATCHED_REPLY, OWN_WRITE, type AnomalyExample } from "../checker.ts";
 import { formatKey } from "./explain.ts";
 import { hasKey, isRead, type MicroOp, type Transaction } from "./transactions.ts";
@@ -93,8 +93,4 @@ function echoesRequest({ requested, mops }: Transaction): boolean {
     return f === mop[0] && isSameValue && key !== undefined && hasKey(mop, key);
   };
   return requested.length === mops.length && requested.every(isSame);
-}
-
-function describeRest({ length }: readonly unknown[], plural: string): string {
-  return length > 1 ? ` (the first of ${length} such ${plural})` : "";
 }
