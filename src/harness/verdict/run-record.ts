@@ -88,7 +88,7 @@ const SUSPECT_GROUPS = [
   {
     id: "lost-with-node",
     name: "lost with node",
-    explanation: "held only by nodes that were killed",
+    explanation: "acknowledged or read only on nodes that were killed",
   },
   { id: "phantom", name: "phantom", explanation: "read, although no client had sent it" },
   { id: "duplicate", name: "duplicate", explanation: "returned more than once in a single read" },

@@ -176,7 +176,7 @@ function describeConvergence({ values }: Verdict): string {
 function describeLostWithNode({ values }: Verdict): string {
   const lost = values?.lostWithNode ?? [];
   if (lost.length === 0) return "";
-  return `${pluralize(lost.length, "value")} held only by killed nodes (lost by Maelstrom's rules): ${formatRanges(lost)}`;
+  return `${pluralize(lost.length, "value")} seen only on killed nodes (lost by Maelstrom's rules): ${formatRanges(lost)}`;
 }
 
 /**

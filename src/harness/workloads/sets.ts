@@ -12,7 +12,7 @@ import { type Operation } from "../history/history.ts";
 import { formatList, formatTimes, formatValue } from "../history/text.ts";
 import { type WorkloadVerdict } from "../checkers/checker.ts";
 import { LIST } from "../run/clients.ts";
-import { checkSet } from "../checkers/sets/set-checker.ts";
+import { checkSet, describeVanished } from "../checkers/sets/set-checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { cite, type Failure, type FailureContext } from "./failure.ts";
 import { describeReadOrUpdate } from "./requests.ts";
@@ -92,6 +92,7 @@ function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Worklo
 type Read = Pick<Call, "node" | "invocation">;
 
 const LOST = { kind: "missing", type: "value", title: "lost value" } as const;
+const VANISHED = { ...LOST, title: "vanished value" } as const;
 const PHANTOM = { kind: "safety", type: "phantom", title: "phantom value" } as const;
 const REPEATED = { kind: "safety", type: "repeated", title: "duplicated value" } as const;
 
@@ -140,16 +141,17 @@ function setFailures({ values }: WorkloadVerdict, { calls, isDurable }: FailureC
         return { ...LOST, text, ...about(value, reads), isOverlooked: !lost.has(toMapKey(value)) };
       }),
     ...(isDurable ? values.lostWithNode : []).map((value): Failure => {
-      const text = `Value ${formatValue(value)} was lost when every node that had it was killed`;
+      const text = `Value ${formatValue(value)} was lost, and every node that had acknowledged or returned it was killed`;
       const reads = find(outcomes.get(toMapKey(value))?.lastAbsent);
       return { ...LOST, text, ...about(value, reads), node: undefined };
     }),
     // A value has vanished if a node returned it and a later read of that node lacks it. Shrinking
     // may leave only the final reads, and the same bug then shows up as a missing value. The two
     // failures must match, so a vanished value also has the kind "missing".
-    ...values.vanished.map(({ node, element, presentIn, missingFrom }): Failure => {
-      const text = `${formatNode(node)} lost value ${formatValue(element)}`;
-      return { ...LOST, text, ...about(element, [missingFrom], presentIn) };
+    ...values.vanished.map((vanished): Failure => {
+      const { element, presentIn, missingFrom } = vanished;
+      const text = describeVanished(vanished);
+      return { ...VANISHED, text, ...about(element, [missingFrom], presentIn) };
     }),
   ];
 }

@@ -52,7 +52,7 @@ function failuresOf(history: readonly Operation[]): readonly Failure[] {
 test("a set's history has the same failures in every form in which it is kept or sent", async () => {
   const path = join(directory, "history.edn");
   const resolveNode = makeNodeResolver(OPTIONS.nodes, OPTIONS.concurrency);
-  const seen = new Set<string | undefined>();
+  const seen = new Set<string>();
   const property = fc.asyncProperty(histories, async (full) => {
     const store = new ReadStore();
     const compact = full.map((entry) =>
@@ -72,8 +72,10 @@ test("a set's history has the same failures in every form in which it is kept or
     const expected = failuresOf(full);
     for (const form of [compact, sent, expanded, stored])
       expect(failuresOf(form)).toEqual(expected);
-    for (const { type, text } of expected) seen.add(text.includes(" lost ") ? "vanished" : type);
+    for (const { title } of expected) seen.add(title);
   });
   await fc.assert(property, { numRuns: 150 });
-  expect(seen).toEqual(new Set(["phantom", "repeated", "value", "vanished"]));
+  expect(seen).toEqual(
+    new Set(["phantom value", "duplicated value", "lost value", "vanished value"]),
+  );
 });

@@ -28,7 +28,7 @@ test("a value that is lost when its only holder is killed counts as a failure on
   const steps = "0s broadcast 7 at n0; 1s kill n0";
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay")))).toEqual([]);
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay"), true))).toMatchObject([
-    { kind: "missing", value: 7, text: "Value 7 was lost when every node that had it was killed" },
+    { kind: "missing", value: 7, text: expect.stringMatching(/returned it was killed$/u) },
   ]);
 });
 

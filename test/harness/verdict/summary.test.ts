@@ -160,14 +160,14 @@ describe("headline", () => {
       "1 value duplicated within a single read: 0",
     ],
     [
-      "clients read values that were never broadcast",
+      "clients read values that had not been broadcast",
       history().broadcast(0).read(0, 7),
       "1 value read but never broadcast: 7",
     ],
     [
       "a value vanished from a node that had already returned it",
       history().broadcast(0).read(0).read().read(0),
-      "value 0 vanished from worker 0 after a read had returned it",
+      "worker 0 returned value 0 to a read at 0.100 s, but not to a later read at 0.200 s",
     ],
   ])("explains why eddy is stricter than Maelstrom: %s", (explanation, builder, reason) => {
     expect(findings(builder.check())).toEqual([
@@ -272,7 +272,7 @@ describe("reasons and caveats", () => {
       "Invalid:",
       "1 value read but never broadcast: 7",
       "1 value duplicated within a single read: 0",
-      "value 0 vanished from worker 0 after a read had returned it (the first of 2 such cases)",
+      "worker 0 returned value 0 to a read at 0.100 s, but not to a later read at 0.200 s (the first of 2 such cases)",
       "only 80.0% of operations succeeded, below the --availability target. First unsuccessful operation: broadcast, sent to worker 0 at 0.300 s, which failed",
     ]);
   });
@@ -516,10 +516,10 @@ describe("the summary's rows", () => {
     const builder = history().broadcast(1).kill("n1").broadcast(0).read(0);
     const verdict = builder.check({ nodes: ["n1"], isDurable: false });
     expect(headline(verdict)).toBe(
-      "Valid: no values lost, except 1 held only by killed nodes (2 broadcast).",
+      "Valid: no values lost, except 1 seen only on killed nodes (2 broadcast).",
     );
     expect(row(verdict, "lostWithNode")).toBe(
-      "1 value held only by killed nodes (lost by Maelstrom's rules): 1",
+      "1 value seen only on killed nodes (lost by Maelstrom's rules): 1",
     );
   });
 

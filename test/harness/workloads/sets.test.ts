@@ -7,6 +7,9 @@ import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { type Host } from "../../../src/node/host.ts";
 import { type Node } from "../../../src/node/node.ts";
 import { strategyNode } from "../node-programs.ts";
+import { pairCalls } from "../../../src/harness/history/calls.ts";
+import { BROADCAST } from "../../../src/harness/workloads/sets.ts";
+import { checkWorkload, parseShorthand } from "../verdict/histories.ts";
 
 const OPTIONS: Partial<TestOptions> = {
   workload: "g-set",
@@ -58,4 +61,21 @@ describe("the g-set workload", () => {
     const { violations } = await runVirtual(options, strategyNode("relay"));
     expect(violations[0]?.message).toContain('found key "messages" instead of "value"');
   });
+});
+
+test("a value that one read omits is not called lost, and both reads are named", () => {
+  const history = parseShorthand(`
+    0 does broadcast 7
+    0 does read [7]
+    0 does read []
+    0 does read [7]`);
+  const verdict = checkWorkload("broadcast", history);
+  expect(BROADCAST.failures(verdict, { calls: pairCalls(history) })).toMatchObject([
+    {
+      kind: "missing",
+      type: "value",
+      title: "vanished value",
+      text: "n0 returned value 7 to a read at 0.002 s, but not to a later read at 0.004 s",
+    },
+  ]);
 });

@@ -44,7 +44,7 @@ interface Duplicate {
  * non-monotonic read. The second read was invoked after the first completed. Unless the node is
  * durable, a kill between the two reads excuses the omission.
  */
-interface VanishedValue {
+export interface VanishedValue {
   readonly element: Edn;
   readonly node: NodeName;
   readonly presentIn: Read;

@@ -4,16 +4,16 @@
  *
  *     stable          from some point on, every read returned it
  *     lost            acknowledged or read, but absent from the read that began last
- *     lost with node  lost, but held only by killed nodes; an error only if nodes must be durable
+ *     lost with node  lost, and seen only on killed nodes; an error only if nodes must be durable
  *     never read      none of the above, for example because its broadcast failed
  *
  * A stable value can also be missing (absent from one node's final read) or vanished (a node
  * returned it and later omitted it).
  */
 
-import { type Edn } from "../../history/edn.ts";
-import { formatValue, pluralize, formatRanges } from "../../history/text.ts";
-import { formatNode } from "../../history/calls.ts";
+import { toMapKey, type Edn } from "../../history/edn.ts";
+import { describeRest, formatValue, pluralize, formatRanges } from "../../history/text.ts";
+import { formatNode, formatSeconds } from "../../history/calls.ts";
 import { type ValuesVerdict, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { mergeValidity } from "../validity.ts";
 import {
@@ -22,6 +22,7 @@ import {
   findMissingAtEnd,
   findPhantoms,
   findVanished,
+  type VanishedValue,
 } from "./extras.ts";
 import { measureConvergence } from "./heals.ts";
 import {
@@ -79,7 +80,7 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
   const counts = [`${outcomes.length} ${verb}`];
   if (unread.length > 0) counts.push(`${unread.length} never read`);
   const exception =
-    lostWithNode.length === 0 ? "" : `, except ${lostWithNode.length} held only by killed nodes`;
+    lostWithNode.length === 0 ? "" : `, except ${lostWithNode.length} seen only on killed nodes`;
   return {
     validity: mergeValidity([setFull.validity, areExtrasValid(values)]),
     // Maelstrom rejects every loss, even if only killed nodes held the value.
@@ -95,7 +96,7 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
 
 /** Explains why eddy rejects a run that Maelstrom accepts, naming only the most serious anomaly. */
 function explainStricterVerdict({ phantoms, duplicates }: ValuesVerdict, verb: string): string {
-  if (phantoms.length > 0) return `clients read values that were never ${verb}`;
+  if (phantoms.length > 0) return `clients read values that had not been ${verb}`;
   if (duplicates.length > 0) return "a read returned the same value more than once";
   return "a value vanished from a node that had already returned it";
 }
@@ -103,7 +104,7 @@ function explainStricterVerdict({ phantoms, duplicates }: ValuesVerdict, verb: s
 function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   const { outcomes, lost, duplicates, vanished } = values;
   const phantoms = getElements(values.phantoms);
-  const sent = new Set(getElements(outcomes));
+  const sent = new Set(getElements(outcomes).map(toMapKey));
   const isStringified = (value: Edn): boolean =>
     typeof value === "string" && sent.has(Number(value));
   const stringified = new Set(phantoms.filter(isStringified));
@@ -118,12 +119,15 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   // as a phantom.
   const lostValues = getElements(lost).filter((value) => !stringified.has(`${value}`));
   const phantomValues = phantoms.filter((value) => !stringified.has(value));
+  const earlyValues = phantomValues.filter((value) => sent.has(toMapKey(value)));
+  const unsentValues = phantomValues.filter((value) => !sent.has(toMapKey(value)));
   const duplicatedValues = getElements(duplicates);
   const lostCount =
     outcomes.length === 1 ? "1 value" : `${lostValues.length} of ${outcomes.length} values`;
   const findings: readonly (readonly [values: readonly Edn[], description: string])[] = [
     [lostValues, `${lostCount} lost (acknowledged or read, but missing from the last read)`],
-    [phantomValues, `${pluralize(phantomValues.length, "value")} read but never ${verb}`],
+    [unsentValues, `${pluralize(unsentValues.length, "value")} read but never ${verb}`],
+    [earlyValues, `${pluralize(earlyValues.length, "value")} read before being ${verb}`],
     [
       duplicatedValues,
       `${pluralize(duplicatedValues.length, "value")} duplicated within a single read`,
@@ -132,11 +136,14 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   for (const [values, description] of findings) {
     if (values.length > 0) reasons.push(`${description}: ${formatRanges(values)}`);
   }
-  for (const { element, node } of vanished.slice(0, 1)) {
-    const more = vanished.length > 1 ? ` (the first of ${vanished.length} such cases)` : "";
-    reasons.push(
-      `value ${formatValue(element)} vanished from ${formatNode(node)} after a read had returned it${more}`,
-    );
-  }
+  const [first] = vanished;
+  if (first !== undefined) reasons.push(describeVanished(first) + describeRest(vanished, "cases"));
   return reasons;
+}
+
+export function describeVanished({ element, node, presentIn, missingFrom }: VanishedValue): string {
+  const [had, lacked] = [presentIn, missingFrom].map((read) =>
+    formatSeconds(read.invocation.timeNs),
+  );
+  return `${formatNode(node)} returned value ${formatValue(element)} to a read at ${had} s, but not to a later read at ${lacked} s`;
 }

@@ -43,6 +43,10 @@ describe("checks that Maelstrom lacks", () => {
       0 does broadcast 1
       0 does read [1 7]`);
     expect(resultField(verdict, "eddy", "phantoms")).toBe("(1 7)");
+    expect(reasonTexts(verdict.workloadVerdict)).toEqual([
+      "1 value read but never broadcast: 7",
+      "1 value read before being broadcast: 1",
+    ]);
     expect(verdict.validity).toBe(false);
     expect(resultField(verdict, "workload", "valid?")).toBe("true");
   });
