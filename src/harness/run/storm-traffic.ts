@@ -55,7 +55,7 @@ const ECHO_REPEATS = 10;
 const PROBE_MS = 2000;
 
 export function describeReplyLoop({ src, dest }: StormMessage): string {
-  return `${src} and ${dest} exchanged ${LOOP_LENGTH} replies to replies in a row that carried nothing new. Do not reply to a reply.`;
+  return `${src} and ${dest} exchanged at least ${LOOP_LENGTH} replies to replies in a row that carried nothing new. Do not reply to a reply.`;
 }
 
 export function describeEcho({ src, dest }: StormMessage): string {

@@ -1,6 +1,6 @@
 /** Classifies the storms that stayed under the budget. run/storm-traffic.ts defines them. */
 
-import { hasTimedOut, type Call } from "../history/calls.ts";
+import { formatSeconds, hasTimedOut, type Call } from "../history/calls.ts";
 import {
   describeEcho,
   describeReplyLoop,
@@ -32,7 +32,7 @@ export function withStorm(
 /** An echo that was last seen this long before a timeout may have died down by then. */
 const ECHO_MARGIN_MS = 2500;
 
-/** Returns undefined unless an echo was still going on when requests began to time out. */
+/** Returns undefined if there was no echo, or if it may have died down before the first timeout. */
 export function describeStormCause(
   storm: StormTraffic | undefined,
   calls: readonly Call[],
@@ -40,8 +40,12 @@ export function describeStormCause(
   const first = calls.find(hasTimedOut);
   if (storm?.echo === undefined || first === undefined) return undefined;
   const { body, timeMs } = storm.echo;
-  if (timeMs < first.completion.timeNs / 1e6 - ECHO_MARGIN_MS) return undefined;
-  return `${describeEcho(storm.echo)} That was still going on when requests began to time out:\n    ${body}`;
+  const timeoutNs = first.completion.timeNs;
+  if (timeMs < timeoutNs / 1e6 - ECHO_MARGIN_MS) return undefined;
+  return (
+    `${describeEcho(storm.echo)} The first request timed out at ${formatSeconds(timeoutNs)} s, ` +
+    `and this copy was sent at ${formatSeconds(timeMs * 1e6)} s:\n    ${body}`
+  );
 }
 
 function withCause(failure: Failure, cause: string): Failure {
@@ -50,7 +54,7 @@ function withCause(failure: Failure, cause: string): Failure {
 }
 
 function loopFailure(loop: StormMessage, calls: readonly Call[]): Failure {
-  const text = `${describeReplyLoop(loop)}\nThe last of them, from ${loop.src}:\n    ${loop.body}`;
+  const text = `${describeReplyLoop(loop)}\nOne of them, from ${loop.src}:\n    ${loop.body}`;
   // A loop can bear on the verdict only by making requests time out.
   const isOverlooked = !calls.some(hasTimedOut);
   return {

@@ -123,6 +123,12 @@ describe("a reply loop under the budget", () => {
     expect(failuresIn(await run(node, {}))).toMatchObject([STORM]);
   });
 
+  test("is not said to end where it was detected", async () => {
+    const node = nodeWith(answersEverything(() => ({ type: "ack" })));
+    const [failure] = failuresIn(await run(node, {}));
+    expect(failure?.text).toMatch(/exchanged at least 12 replies .*\nOne of them, from n\d:/u);
+  });
+
   test("is found in what run.json stores", async () => {
     const node = nodeWith(answersEverything(() => ({ type: "ack" })));
     const { run: facts, history, verdict } = await run(node, {});
@@ -269,7 +275,7 @@ describe("the likely cause of a hang", () => {
       expect(result.run.end).toBe("complete");
       expect(failuresIn(result)[0]).toMatchObject({
         kind: "hang",
-        text: expect.stringContaining("kept receiving the same message"),
+        text: expect.stringMatching(/kept receiving the same message.* sent at [\d.]+ s:/u),
       });
     },
   );
