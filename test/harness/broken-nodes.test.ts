@@ -308,7 +308,7 @@ describe("the test continues with a warning when a node", () => {
     else node.after(6000, pass);
   });
   const LATE_REPLY =
-    /^complete, late-answer: Node n1 replied to client c\d+ after the client had disconnected\. A client disconnects when it times out/u;
+    /^complete, late-answer: Node n1 replied to client c\d+ after the client had disconnected\. A client may disconnect once its request has been answered or has timed out/u;
 
   test.each<[title: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
     [

@@ -211,8 +211,8 @@ export class OutputValidator implements NodeObserver {
       incidents.violate("too-early", name, text, line);
     } else if (clients.wasOpened(dest)) {
       const text =
-        `Node ${name} replied to client ${dest} after the client had disconnected. A client disconnects when it times out, ` +
-        "and the client that sends init disconnects after the first reply. Maelstrom would ignore " +
+        `Node ${name} replied to client ${dest} after the client had disconnected. A client may ` +
+        "disconnect once its request has been answered or has timed out. Maelstrom would ignore " +
         "this node from now on.";
       if (options.isFaithful) incidents.violate("late-answer", name, text, line);
       else incidents.warn("late-answer", name, text, line);

@@ -169,7 +169,8 @@ function hasStoppedReplying({
 
 function describeSilence(silent: readonly UnresponsiveNode[]): string {
   const names = formatNodes(silent.map(({ node }) => node));
-  if (silent.every(({ lastReplyMs }) => lastReplyMs === undefined)) return `${names} never replied`;
+  if (silent.every(({ lastReplyMs }) => lastReplyMs === undefined))
+    return `${names} never replied in time`;
   const [time, ...otherTimes] = new Set(silent.map(formatLastReply));
   if (otherTimes.length === 0) return `${names} stopped replying ${time}`;
   const details = describeFirstFew(

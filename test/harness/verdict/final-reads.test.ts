@@ -60,7 +60,9 @@ describe("a final read that times out", () => {
 
   test('is reported as "never replied" if the node never replied to any request', () => {
     const onlyN0 = "@0 0 invoke broadcast 0\n@1000 0 ok broadcast 0";
-    expect(summarize(onlyN0 + N1_TIMES_OUT).headline).toStartWith("Unknown: n1 never replied, so");
+    expect(summarize(onlyN0 + N1_TIMES_OUT).headline).toStartWith(
+      "Unknown: n1 never replied in time, so",
+    );
   });
 
   // `isFaithful` is true with --faithful, and undefined for a run stored by Maelstrom or by an
