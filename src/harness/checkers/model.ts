@@ -99,15 +99,17 @@ export function findDecisiveReplies<State, Operation extends ModelOperation>(
         : model.step(state, request, observed),
   };
   const prefix = operations.filter(({ invoked }) => invoked < endOf(failed));
-  const candidates = prefix.filter((operation) => endOf(operation) < endOf(failed)).toReversed();
-  return findDecisive(candidates, prefix.length, (kept) => {
+  const candidates = prefix.filter((other) => other !== failed && other.completion !== undefined);
+  return findDecisive(candidates.toReversed(), prefix.length, (kept) => {
     const relaxed = prefix.map((operation): ModelOperation => {
       const { completion } = operation;
       if (completion === undefined || operation === failed || kept.has(operation)) return operation;
       return { ...operation, completion: { ...completion, reply: IGNORED + completion.reply } };
     });
-    const { validity } = finish(checkModel(lenient, [relaxed], budgetFor(prefix.length, true)));
-    return validity === "unknown" ? undefined : !validity;
+    const verdict = finish(checkModel(lenient, [relaxed], budgetFor(prefix.length, true)));
+    // A reply that came after `failed` may depend on operations that the prefix lacks.
+    if (verdict.validity === true || endOf(verdict.operation) > endOf(failed)) return false;
+    return verdict.validity === "unknown" ? undefined : true;
   });
 }
 

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import {
   checkModel,
+  findDecisiveReplies,
   type Model,
   type ModelOperation,
   type ModelVerdict,
@@ -51,7 +52,10 @@ function check(
   budget?: number,
   model = QUEUE,
 ): ModelVerdict<ModelOperation> {
-  const job = checkModel(model, partitions, budget);
+  return finish(checkModel(model, partitions, budget));
+}
+
+function finish<Result>(job: Generator<void, Result>): Result {
   for (;;) {
     const next = job.next();
     if (next.done) return next.value;
@@ -62,10 +66,14 @@ function endOf({ completion }: ModelOperation): number {
   return completion?.index ?? Infinity;
 }
 
-/** Tries every order. An operation that completes after `endIndex` is optional. */
+/**
+ * Tries every order. An operation that completes after `endIndex` is optional. The model need not
+ * agree with the replies of those in `ignored`.
+ */
 function isLinearizable(
   rest: readonly ModelOperation[],
   endIndex: number,
+  ignored: readonly ModelOperation[] = [],
   state = QUEUE.initial,
 ): boolean {
   const firstEnd = Math.min(...rest.map(endOf));
@@ -76,8 +84,8 @@ function isLinearizable(
     const others = rest.filter((other) => other !== operation);
     return (
       operation.invoked < firstEnd &&
-      reply === after.reply &&
-      isLinearizable(others, endIndex, after.state)
+      (reply === after.reply || ignored.includes(operation)) &&
+      isLinearizable(others, endIndex, ignored, after.state)
     );
   });
 }
@@ -98,27 +106,31 @@ function checkByBruteForce(operations: readonly ModelOperation[]): ModelVerdict<
   return { validity: false, operation, allowed, isExhaustive: true };
 }
 
+const STEP = fc.record({
+  request: fc.constantFrom("1", "2", "1", "2", "pop", "pop", "peek", "take", "clear"),
+  reply: fc.constantFrom("", "1", "2"),
+  start: fc.integer({ min: 0, max: 20 }),
+  duration: fc.option(fc.integer({ min: 0, max: 12 }), { freq: 3 }),
+});
+
+const HISTORY = fc.array(STEP, { maxLength: 8, size: "max" }).map((steps) =>
+  steps.map(({ request, reply, start, duration }, id) => {
+    // Scale and offset the times, so that no two coincide.
+    const invoked = start * 16 + id;
+    if (duration === null) return indeterminate(request, invoked);
+    return done(
+      request,
+      ["pop", "peek", "take"].includes(request) ? reply : "",
+      invoked,
+      invoked + duration * 16 + 8,
+    );
+  }),
+);
+
 test("agrees with brute force on the verdict, the operation and the allowed replies", () => {
-  const step = fc.record({
-    request: fc.constantFrom("1", "2", "1", "2", "pop", "pop", "peek", "take", "clear"),
-    reply: fc.constantFrom("", "1", "2"),
-    start: fc.integer({ min: 0, max: 20 }),
-    duration: fc.option(fc.integer({ min: 0, max: 12 }), { freq: 3 }),
-  });
   const validities = new Set<unknown>();
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 8, size: "max" }), (steps) => {
-      const operations = steps.map(({ request, reply, start, duration }, id) => {
-        // Scale and offset the times, so that no two coincide.
-        const invoked = start * 16 + id;
-        if (duration === null) return indeterminate(request, invoked);
-        return done(
-          request,
-          ["pop", "peek", "take"].includes(request) ? reply : "",
-          invoked,
-          invoked + duration * 16 + 8,
-        );
-      });
+    fc.property(HISTORY, (operations) => {
       const verdict = check([operations]);
       validities.add(verdict.validity);
       const expected = checkByBruteForce(operations);
@@ -132,6 +144,32 @@ test("agrees with brute force on the verdict, the operation and the allowed repl
     { numRuns: 3000 },
   );
   expect(validities).toEqual(new Set([true, false]));
+});
+
+test("finds other replies that prove a failure, and needs every one of them", () => {
+  let decisiveCount = 0;
+  const property = fc.property(HISTORY, (generated) => {
+    const operations = generated.toSorted((a, b) => a.invoked - b.invoked);
+    const verdict = check([operations]);
+    if (verdict.validity !== false) return;
+    const failed = verdict.operation;
+    const isLegalWith = (kept: readonly ModelOperation[]): boolean => {
+      const ignored = operations.filter((other) => other !== failed && !kept.includes(other));
+      return isLinearizable(operations, endOf(failed), ignored);
+    };
+    const decisive = findDecisiveReplies(QUEUE, operations, failed, finish);
+    decisiveCount += decisive.length;
+    expect(isLegalWith(decisive)).toBe(false);
+    for (const at of decisive.keys()) expect(isLegalWith(decisive.toSpliced(at, 1))).toBe(true);
+  });
+  fc.assert(property, { numRuns: 3000 });
+  expect(decisiveCount).toBeGreaterThan(0);
+});
+
+test("a reply that came after the failed one can be the one that proves it", () => {
+  const [slow, failed] = [done("pop", "", 6, 9), done("pop", "", 7, 8)];
+  const earlier = [done("1", "", 0, 1), done("pop", "1", 2, 3), done("2", "", 4, 5)];
+  expect(findDecisiveReplies(QUEUE, [...earlier, slow, failed], failed, finish)).toEqual([slow]);
 });
 
 /** Ten concurrent pushes, in any order, and a pop that none of the orders explains. */
