@@ -46,11 +46,35 @@ export function excerptLog(log: readonly string[], path: string): string {
   // Show the end of the log too, because the node may have survived the exception and exited later
   // for another reason. Omit the end after a Go panic, because the rest of the log is then only a
   // dump of goroutines.
-  if (!last.isGoPanic) ranges.push([lines.length - CONTEXT_LINES, lines.length]);
+  if (last.isGoPanic) ranges.push(...findOwnGoFrame(lines, last.start));
+  else ranges.push([lines.length - CONTEXT_LINES, lines.length]);
   return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
 }
 
 type LineRange = readonly [start: number, end: number];
+
+/** The second line of a Go frame: its file, line number and offset. */
+const GO_LOCATION = /^\t\S.*\.(?:go|s):\d+/u;
+const GO_DEPENDENCY = /@v\d|\/vendor\//u;
+
+/**
+ * Finds the crashed goroutine's first frame of the user's own code, which may lie far below those of
+ * the libraries. The top frame is then in the standard library, and shows where that is installed.
+ */
+function findOwnGoFrame(lines: readonly string[], start: number): LineRange[] {
+  let standardLibrary: string | undefined;
+  let goroutineCount = 0;
+  for (let index = start; index < lines.length && goroutineCount < 2; index++) {
+    const line = lines[index] ?? "";
+    if (line.startsWith("goroutine ")) goroutineCount++;
+    if (!GO_LOCATION.test(line)) continue;
+    // With -trimpath there is no such prefix, so only package main is recognised.
+    standardLibrary ??= /^.*\/src\//u.exec(line)?.[0] ?? "";
+    const isLibrary = line.startsWith(standardLibrary) || GO_DEPENDENCY.test(line);
+    if (!isLibrary || lines[index - 1]?.startsWith("main.")) return [[index - 1, index + 1]];
+  }
+  return [];
+}
 
 /** Returns the lines in `ranges`, except those before index `from`, and marks the gaps. */
 function selectLines(

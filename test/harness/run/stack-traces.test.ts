@@ -191,6 +191,28 @@ describe("the excerpt of a log", () => {
     expect(excerptLog(log, "n0.log")).toBe(`Error in stderr (n0.log):\n  ${first}\n  ${second}`);
   });
 
+  test.each([
+    ["package main", "/usr/lib/go/src/", "main.(*server).read(0xc0)", "/home/a/main.go:14 +0x30"],
+    ["another package", "/usr/lib/go/src/", "kv/store.Dump(0xc0)", "/src/kv/store/a.go:9 +0x30"],
+    ["a build with -trimpath", "", "main.(*server).read(0xc0)", "kv/main.go:14 +0x30"],
+  ])("keeps the first frame of the user's Go code: %s", (_, root, name, file) => {
+    const marshal = ["encoding/json.Marshal(0xc0)", `\t${root}encoding/json/encode.go:160 +0x45`];
+    const crashed = [
+      "fatal error: concurrent map iteration and map write",
+      "goroutine 6 [running]:",
+      "reflect.mapiternext(0x4810ef?)",
+      `\t${root}runtime/map.go:1380 +0x19`,
+      ...Array.from({ length: 6 }, () => marshal).flat(),
+      "example.com/rpc.(*Node).Reply(0xc0)",
+      "\t/home/a/go/pkg/mod/example.com/rpc@v0.1.0/node.go:170 +0x45",
+    ];
+    const other = ["goroutine 1 [runnable]:", "main.main()", "\t/home/a/main.go:37 +0x368"];
+    expect(excerptLog([...crashed, name, `\t${file}`, ...other], "n0.log")).toEndWith(
+      `\n  … 6 lines omitted\n  ${name}\n  \t${file}\n  … 3 lines omitted`,
+    );
+    expect(excerptLog([...crashed, ...other], "n0.log")).toEndWith("\n  … 9 lines omitted");
+  });
+
   test("finds the reason for a Go panic that is followed by a megabyte of goroutine traces", () => {
     const path = join(directory, "n0.log");
     const goroutines = "\ngoroutine 7 [sleep]:\nmain.retry()\n\tmain.go:18\n".repeat(25_000);
