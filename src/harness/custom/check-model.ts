@@ -16,6 +16,7 @@ import { type ModelDefinition } from "./definition.ts";
 import { bodyOf, describeCall, describeExchange } from "./operations.ts";
 import { impurity, StepRecorder } from "./purity.ts";
 import { isEqual, type State, StateTable } from "./states.ts";
+import { WITHHELD_REPLY_WARNING } from "./third-parameter.ts";
 import { CodeWatcher } from "./unlisted-codes.ts";
 import { type UserCode } from "./user-code.ts";
 import {
@@ -75,6 +76,8 @@ export function checkAgainstModel(
   const refused = all.filter(({ call }) => call.type !== "ok" && !hasTimedOut(call));
   if (!isQuick) code.finish("step", watcher.probe(refused.map(({ request }) => request)));
   const caveats = watcher.describeUnlisted(resultCodes);
+  const warnings = model.isReplyWithheld() ? [WITHHELD_REPLY_WARNING] : [];
+  if (verdict.validity !== false) caveats.push(...warnings);
   const scope = keys === undefined ? "" : ` on ${pluralize(partitions.size, "key")}`;
   const validText = `all operations${scope} are linearizable`;
   if (verdict.validity === true) return { validity: true, validText, caveats, reasons: [] };
@@ -92,7 +95,9 @@ export function checkAgainstModel(
     peers,
     decisive.toReversed().map(({ call }) => call),
   );
-  return { validity: false, validText, caveats, reasons: [reason] };
+  // The warning goes in the reason, because a finding shows no caveats.
+  const text = [reason.text, ...warnings].join(" ");
+  return { validity: false, validText, caveats, reasons: [{ ...reason, text }] };
 }
 
 /** Calls `partition`, and returns the key as canonical JSON. */

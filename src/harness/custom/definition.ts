@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../node/errors.ts";
 import { type ClientOperation, type WorkloadDefinition } from "../../testing/workload.ts";
 import { formatList } from "../history/text.ts";
-import { sparingOwnParameter, type StepFunction } from "./third-parameter.ts";
+import { sparingOwnParameter, type SparedStep } from "./third-parameter.ts";
 import { type Body, inspect, isRecord, parseRequest, toCanonicalJson } from "./values.ts";
 
 /** A `WorkloadDefinition` whose data is valid. What its functions return is still unchecked. */
@@ -16,10 +16,9 @@ export interface Definition {
   readonly final: Body | undefined;
 }
 
-export interface ModelDefinition {
+export interface ModelDefinition extends SparedStep {
   /** Canonical JSON. */
   readonly initial: string;
-  readonly step: StepFunction;
   readonly partition: ((request: Body) => unknown) | undefined;
 }
 
@@ -51,7 +50,7 @@ function parseModel(model: unknown): ModelDefinition {
   const members = parseMembers(model, "model", ["initial", "step", "partition"]);
   return {
     initial: toCanonicalJson(members["initial"], "model.initial"),
-    step: sparingOwnParameter(parseMethod(members, "step")),
+    ...sparingOwnParameter(parseMethod(members, "step")),
     partition: members["partition"] === undefined ? undefined : parseMethod(members, "partition"),
   };
 }

@@ -35,7 +35,10 @@ test.each([
   });
   const check = async (value: number): Promise<unknown> => {
     const node = replying({ ...NEXT, value: 2 }, { ...NEXT, value });
-    return (await run(workload, node, script(NEXT, NEXT))).summary.validity;
+    const { summary } = await run(workload, node, script(NEXT, NEXT));
+    const texts = [...summary.reasons.map(({ text }) => text), ...summary.caveats];
+    expect(texts.filter((text) => text.includes("stopped passing the reply"))).toHaveLength(1);
+    return summary.validity;
   };
   expect([await check(2), await check(3)]).toEqual([true, false]);
 });
@@ -54,4 +57,22 @@ test("a step with an optional third parameter can return the reply, or throw", a
   const { summary } = await run(workload, replying({ type: "any", at: [1] }), script(NEXT));
   expect(summary.validity).toBe(true);
   await expect(run(workload, replying({ type: "odd" }), script(NEXT))).rejects.toThrow("odd reply");
+});
+
+test.each([
+  ["keeps the reply if it converts it to a string", String, true],
+  ["loses the reply if it converts it to a number", Number, false],
+])("a step that takes any arguments %s", async (_, convert, validity) => {
+  const workload = register({
+    generate: () => NEXT,
+    model: {
+      initial: 0,
+      step(...args) {
+        convert(args[2]);
+        return { state: 0, reply: args[2] ?? { type: "unseen" } };
+      },
+    },
+  });
+  const { summary } = await run(workload, replying(NEXT), script(NEXT));
+  expect(summary).toMatchObject({ validity, caveats: [] });
 });
