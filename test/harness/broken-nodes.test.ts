@@ -536,7 +536,7 @@ describe("diagnoses a process that", () => {
     [
       "has a #! line that names a missing interpreter",
       "#!/usr/bin/env python99\n",
-      `no-start: Node n1 failed to start: ${directory}/node starts with #!/usr/bin/env python99, but python99 is not on the PATH.\n`,
+      `no-start: Node n1 failed to start: ${directory}/node starts with #!/usr/bin/env python99, but python99 is not on the PATH`,
       "",
       true,
     ],

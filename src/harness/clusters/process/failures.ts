@@ -149,8 +149,8 @@ const LIMITS: Readonly<Record<string, string>> = {
 /**
  * Diagnoses a node that exited without writing any output. Returns the reason if the program never
  * really started: either the program has no #! line, or its #! line runs `env` with an interpreter
- * that is not on the PATH. `env` then exits with code 127. That code alone does not prove that the
- * interpreter is missing, because a script can also exit with 127.
+ * that is not on the PATH. `env` then exits with 127, or with 126 if it was denied access to a
+ * directory or file on the PATH. The code alone proves nothing, because a script can also exit with it.
  */
 export function explainExitCode(path: string, exitCode: number | null): string | undefined {
   if (exitCode !== 0 && lacksShebang(path)) {
@@ -161,9 +161,10 @@ export function explainExitCode(path: string, exitCode: number | null): string |
   }
   const shebang = readShebang(path);
   const [, interpreter] = ENV_SHEBANG.exec(shebang) ?? [];
-  if (exitCode !== 127 || interpreter === undefined) return undefined;
+  if ((exitCode !== 126 && exitCode !== 127) || interpreter === undefined) return undefined;
   if (Bun.which(interpreter) !== null) return undefined;
-  return `${path} starts with ${shebang}, but ${interpreter} is not on the PATH`;
+  const denied = exitCode === 126 ? ", or permission to run it was denied" : "";
+  return `${path} starts with ${shebang}, but ${interpreter} is not on the PATH${denied}`;
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   checkSymlink,
   checkPlatform,
   checkExecutable,
+  explainExitCode,
   findCompiler,
 } from "../../../../src/harness/clusters/process/failures.ts";
 import { type PipeKind, pipeKindFor } from "../../../../src/harness/clusters/process/pipes.ts";
@@ -387,10 +388,19 @@ describe("a node's exit", () => {
     const path = script("#!/usr/bin/env -S python99 -u\nprint('hello')\n");
     startCommand([path]);
     await until(() => exits.length > 0);
-    expect(exits[0]?.startError).toBe(
+    expect(exits[0]?.startError).toStartWith(
       `${path} starts with #!/usr/bin/env -S python99 -u, but python99 is not on the PATH`,
     );
     expect(exits[0]?.details).toContain("python99");
+  });
+
+  // Which code env returns depends on whether the user can search every directory on the PATH.
+  test.each([
+    [127, "python99 is not on the PATH"],
+    [126, "python99 is not on the PATH, or permission to run it was denied"],
+  ])("with code %d is blamed on the interpreter only if that is missing", (code, expected) => {
+    expect(explainExitCode(script("#!/usr/bin/env python99\n"), code)).toEndWith(expected);
+    expect(explainExitCode(script("#!/usr/bin/env sh\n"), code)).toBeUndefined();
   });
 
   test.each([
