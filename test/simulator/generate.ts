@@ -49,8 +49,13 @@ const LOSS_CHOICES = [0, 0, 0, 0, 0.05, 0.3];
 export const RELIABLE_STRATEGIES = ["tree", "direct", "retry", "resend"] as const;
 const STRATEGY_CHOICES = ["tree", "tree", "tree", "direct", "direct", "retry", "resend"] as const;
 
+/** Pinning one of these to a fault turns `calm` off, because a calm trial has a message budget. */
+const FAULT_KNOBS = [...FAULTS, "restarts", "outage", "slow", "jump", "bad-lines", "cuts"];
+const NO_FAULT = new Set(["none", "false", "0"]);
+
 export function generateTrial(seed: number, settings: Settings = {}): GeneratedTrial {
-  const knobs = new Knobs(seed, settings);
+  const pinsFault = FAULT_KNOBS.some((name) => !NO_FAULT.has(settings[name] ?? "none"));
+  const knobs = new Knobs(seed, pinsFault ? { ...settings, calm: "false" } : settings);
   const isCalm = knobs.flag("calm", [false, false, false, false, true]);
   // A stale reply does harm only if several other things go wrong at once. A trial with quick
   // restarts therefore narrows the other knobs to the choices that make this likely.
@@ -63,7 +68,7 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   const hasDisks = knobs.flag("disks", hasRestarts ? restartDisks : [false, false, false, true]);
   const nemesisIntervalSeconds = knobs.number("interval", [1, 3, 10]);
 
-  // The remaining knobs control faults. A calm trial has only the faults that `settings` specifies.
+  // The remaining knobs control faults. A calm trial has none.
   // Quick restarts come with message loss alone. A partition would stop the stale replies, and a
   // later kill would make the node resend whatever they had caused it to skip.
   knobs.prefersMildest = isCalm || hasRestarts;

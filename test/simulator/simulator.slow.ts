@@ -11,3 +11,9 @@ setDefaultTimeout(3_600_000);
 test.each(SEEDS)("the cluster of seed %d meets its guarantees", async (seed) => {
   expect((await runTrial(generateTrial(seed).trial)).failures).toEqual([]);
 });
+
+test("direct may repair late after 90 of 200 nodes resume at once", async () => {
+  const { trial } = generateTrial(100_009, { strategy: "direct", nodes: "200", outage: "pause" });
+  expect(trial.outage?.names).toHaveLength(90);
+  expect((await runTrial(trial)).failures).toEqual([]);
+});

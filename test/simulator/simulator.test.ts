@@ -7,7 +7,7 @@ import { describe, expect, test } from "bun:test";
 import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
 import { completeOptions, nodeNames } from "../../src/harness/workloads/test-options.ts";
 import { reusedRequestIds, runMutant } from "../explore/mutations.ts";
-import { formatArgs } from "../support/seeds.ts";
+import { formatArgs, type Settings } from "../support/seeds.ts";
 import { generateTrial, narrow, RELIABLE_STRATEGIES } from "./generate.ts";
 import { CALM } from "./environment.ts";
 import { runTrial, type Trial } from "./trial.ts";
@@ -88,6 +88,20 @@ test("reports that the tree changed shape in a run that is supposed to have no f
     hasDisks: false,
   });
   expect(failures.join("\n")).toMatch(/^Values used \d+ directed links in a tree of 5 nodes$/m);
+});
+
+function hasCalmTrial(settings: Settings): boolean {
+  const generated = Array.from({ length: 30 }, (_, seed) => generateTrial(seed, settings));
+  return generated.some(({ trial }) => trial.isCalm);
+}
+
+test.each([
+  ["outage", "pause", "none"],
+  ["kill", "true", "false"],
+  ["loss", "0.3", "0"],
+])("no trial is calm if %s is pinned to %s", (name, fault, noFault) => {
+  expect(hasCalmTrial({ strategy: "tree", [name]: fault })).toBe(false);
+  expect(hasCalmTrial({ strategy: "tree", [name]: noFault })).toBe(true);
 });
 
 test("shrinks a failing trial to the settings that cause the failure", async () => {
