@@ -4,10 +4,11 @@ import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { toExperiment } from "../play/experiment.ts";
 import { formatFragment } from "../play/url-fragment.ts";
-import { printable, shellQuote, toSentence } from "../harness/history/text.ts";
+import { formatList, printable, shellQuote, toSentence } from "../harness/history/text.ts";
 import { reproduceShrunk } from "../harness/fuzz/reproduce.ts";
 import { openPool } from "../harness/pool/pool.ts";
 import { decidingFailures, failuresIn } from "../harness/triage/classify.ts";
+import { countClients, hasMoreLatency, maxClients } from "../harness/triage/mild.ts";
 import { describeNoFailure, verdictWord } from "../harness/triage/naming.ts";
 import { shrink, type FailedRun, type NotShrunk, type Shrunk } from "../harness/shrink/shrink.ts";
 import { withClock, type RunSpec } from "../harness/spec.ts";
@@ -137,7 +138,8 @@ async function shrinkStoredRun(
     if (result.reason !== "interrupted") printOut(`\n${wrap(describeOriginal(failure, spec))}`);
     return signal.reason ?? ExitCode.unknown;
   }
-  const { title, summary, paragraphs } = result;
+  const { title, summary } = result;
+  const paragraphs = [...result.paragraphs, ...describeAdditions(result.trial.spec, spec)];
   const tone = result.status === "slow" ? "warning" : "failure";
   printOut(stdout.paint(tone, wrap(`${verdictWord(result)}: ${title} (${summary})`)));
   printOut(`\n${paragraphs.map(wrap).join("\n\n")}`);
@@ -177,6 +179,19 @@ function keep(shrunk: Shrunk, test: RunSpec, store: StoreOptions, savesFinding: 
     directory: savesFinding ? directoryFor(test) : undefined,
     onError: (error) => reportFailure("shrink", error),
   });
+}
+
+/** The shrinker matches failures, not their causes, and these additions can expose another bug. */
+function describeAdditions(shown: RunSpec, test: RunSpec): readonly string[] {
+  const added = [
+    hasMoreLatency(shown, test) && "more latency",
+    countClients(shown) > maxClients(test) && "more clients per node",
+  ].filter((text) => text !== false);
+  if (added.length === 0) return [];
+  return [
+    `This run has ${formatList(added)} than your test, so it may show a different bug. ` +
+      "Repeat your test after the fix.",
+  ];
 }
 
 function describeOriginal({ text }: Failure, { nodes }: RunSpec): string {
