@@ -136,6 +136,8 @@ function suggestFuzzing(
 
 const TIMING_CAVEAT = "\n         (same workload and faults; real-time scheduling will differ)";
 
-function incidentJson({ timeMs, ...incident }: Outcome["violations" | "warnings"][number]): object {
+type Incident = Outcome["violations" | "warnings"][number] & { readonly reply?: string };
+
+function incidentJson({ timeMs, reply: _, ...incident }: Incident): object {
   return { ...incident, node: incident.node ?? null, "time-ms": Math.round(timeMs) };
 }

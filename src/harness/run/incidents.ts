@@ -66,6 +66,8 @@ export interface Incident<Kind> {
 export interface Violation extends Incident<ViolationKind> {
   /** For a message to an unknown node or client, that name. */
   readonly dest?: string;
+  /** For a request without a valid reply, what the node sent instead. Absent after a timeout. */
+  readonly reply?: "malformed" | "error";
 }
 
 /** The first warning of its kind. `count` is the number of times that this kind occurred. */
@@ -112,7 +114,7 @@ export class Incidents {
     node: string | undefined,
     text: string,
     line?: string,
-    dest?: string,
+    details?: Pick<Violation, "dest" | "reply">,
   ): void {
     if (this.#isClosed) return;
     if (node !== undefined) this.#muted.add(node);
@@ -122,7 +124,7 @@ export class Incidents {
       node,
       timeMs: this.#clock.now(),
       message,
-      ...(dest !== undefined && { dest }),
+      ...details,
     });
     const isMissingReply = kind === "no-answer" || kind === "unanswered";
     if (isMissingReply) {

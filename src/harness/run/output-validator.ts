@@ -220,7 +220,7 @@ export class OutputValidator implements NodeObserver {
     } else {
       const role = isClient(dest) ? "client" : "node";
       const text = `Node ${name} sent a message to unknown ${role} ${JSON.stringify(dest)}.`;
-      incidents.violate("stranger", name, text, line, dest);
+      incidents.violate("stranger", name, text, line, { dest });
     }
   }
 

@@ -85,7 +85,8 @@ export function makeSetup(context: SetupContext): Setup {
   function giveUp(client: Client, error: RequestError, kind: ViolationKind = "no-answer"): void {
     const lastLines = cluster.lastLines?.(client.node);
     const text = client.describeFailure(error, lastLines, validator.compiler);
-    incidents.violate(kind, client.node, text);
+    const reply = error.kind === "malformed" || error.kind === "error" ? error.kind : undefined;
+    incidents.violate(kind, client.node, text, undefined, reply && { reply });
   }
 
   return {

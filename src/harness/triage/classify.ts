@@ -8,7 +8,7 @@
 import { formatNode, hasTimedOut, isCompleted, pairCalls, type Call } from "../history/calls.ts";
 import { formatValue } from "../history/text.ts";
 import { findStackTraces } from "../run/stack-traces.ts";
-import { type ViolationKind } from "../run/incidents.ts";
+import { type Violation, type ViolationKind } from "../run/incidents.ts";
 import { type Outcome } from "../run/outcome.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
@@ -137,19 +137,19 @@ const VIOLATION_TITLES: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 /** A stored run keeps only the message. */
-interface KnownViolation {
+interface KnownViolation extends Pick<Violation, "message" | "reply"> {
   readonly kind: ViolationKind | undefined;
   readonly node?: string | undefined;
-  readonly message: string;
 }
 
 function violationFailure(
-  { kind: type, node, message: text }: KnownViolation,
+  { kind: type, node, message: text, reply }: KnownViolation,
   calls: readonly Call[],
   timeNs: number = Infinity,
 ): Failure {
   const kind = HANG_VIOLATIONS.has(type) ? "hang" : "crash";
-  const title = kind === "hang" ? kind : (VIOLATION_TITLES.get(type) ?? "protocol violation");
+  const fallback = kind === "hang" ? kind : "protocol violation";
+  const title = reply === undefined ? (VIOLATION_TITLES.get(type) ?? fallback) : `${reply} reply`;
   const received = calls.filter(
     (call) =>
       type !== "overload" && (node ?? call.node) === call.node && call.invocation.timeNs <= timeNs,
