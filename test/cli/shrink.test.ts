@@ -22,6 +22,7 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   expect(exitCode).toBe(0);
   expect(stdout).toContain("\nn0 sent value 0 to n1 once, ");
   expect(stdout).toContain("reproduced in real time");
+  expect(stdout).not.toContain("different bug");
   expect(stdout).toContain(" play --open '#strategy=relay&nodes=2&");
   expect(readdirSync(TMPDIR)).toEqual([]);
 
@@ -40,6 +41,27 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   const [, command = ""] = /^Reproduce: (.*)$/mu.exec(stdout) ?? [];
   expect(Bun.spawnSync(["sh", "-c", command]).exitCode).toBe(1);
   expect(Bun.spawnSync(["sh", "-c", command.replace(/relay$/u, "retry")]).exitCode).toBe(0);
+});
+
+test("says so if the minimal run has latency or clients that the test did not", async () => {
+  const store = `${directory}/added`;
+  const node = ["--bin", join(import.meta.dir, "fuzz/counter.ts"), "--", "lost-update"];
+  await runEddy("", [
+    "test",
+    "--virtual",
+    "-w",
+    "g-counter",
+    ...LOAD,
+    "--rate",
+    "1000",
+    "--store",
+    store,
+    ...node,
+  ]);
+  const { stdout } = await runEddy("", ["shrink", "--no-save", store]);
+  expect(stdout.replaceAll("\n", " ")).toContain(
+    "This run has more latency and more clients per node than your test, so it may show a different bug.",
+  );
 });
 
 test("suggests a larger --time if the search runs out of time, and exits on SIGTERM", async () => {

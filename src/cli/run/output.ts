@@ -136,8 +136,8 @@ function suggestFuzzing(
 
 const TIMING_CAVEAT = "\n         (same workload and faults; real-time scheduling will differ)";
 
-type Incident = Outcome["violations" | "warnings"][number] & { readonly reply?: string };
-
-function incidentJson({ timeMs, reply: _, ...incident }: Incident): object {
-  return { ...incident, node: incident.node ?? null, "time-ms": Math.round(timeMs) };
+function incidentJson({ timeMs, ...incident }: Outcome["violations" | "warnings"][number]): object {
+  // A violation's `reply` only chooses its title, so it is left out.
+  const { node = null } = incident;
+  return { ...incident, reply: undefined, node, "time-ms": Math.round(timeMs) };
 }

@@ -149,6 +149,7 @@ function correctNodes(): readonly Subject[] {
   return [
     ...scriptSubjects(false),
     ...raftSubjects("twin raft"),
+    { name: "raft only-leader", args: [...RAFT_OPTIONS, ...raftArgs(raft), "--", "--only-leader"] },
     ...EXAMPLES.map(([name, text]) => {
       const node = { file: join(examples, `${name}.ts`), args: text.split(" ") };
       return { name: `example ${name}`, args: [...node.args, ...programArgs(node)] };

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyDirectory } from "../../support/directory.ts";
 import { executable } from "../../support/executable.ts";
@@ -45,6 +45,17 @@ test("with --virtual, replays a real-time finding in virtual time and says so", 
   save("a.txt", "crash early-exit");
   const { stdout } = await replay("a.txt --virtual --test-count 2");
   expect(stdout).toStartWith("Replayed a.txt: passed (2 runs in virtual time; saved in real time)");
+});
+
+test.each([
+  [29, false],
+  [30, true],
+])("for a finding that needs %d runs, that a pass is weak evidence is %p", async (runs, isWeak) => {
+  save("a.txt", "crash early-exit", "--virtual");
+  const path = join(directory, "a.txt");
+  writeFileSync(path, readFileSync(path, "utf8").replace("runs: 1", `runs: ${runs}`));
+  const { exitCode, stdout } = await replay("a.txt --test-count 1");
+  expect([exitCode, stdout.includes("weak evidence")]).toEqual([0, isWeak]);
 });
 
 test("a signal ends a replay, which then has no verdict", async () => {

@@ -13,6 +13,7 @@ import {
 import { runCountFor } from "../../../src/harness/fuzz/reproduce.ts";
 import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
+import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { parseSpec } from "../../support/spec.ts";
 import { shrinkInProcess } from "../shrink/in-process.ts";
@@ -183,21 +184,27 @@ test.each([
   expect((finding ?? undecided)?.runNumber).toBe(3);
 });
 
-test("runs that may have shared files are repeated one at a time", async () => {
-  const inner = inProcessPool(({ isExclusive }) => (isExclusive ? CORRECT : INFLATED));
-  const pool: Pool = {
-    ...inner,
-    async run(spec, signal, options) {
-      const trial = await inner.run(spec, signal, options);
-      return trial && { ...trial, mayHaveSharedFiles: options?.isExclusive !== true };
-    },
-  };
-  expect(await judge(ADD, pool, NEVER_ABORTED, { runCount: 3 })).toMatchObject({
-    finding: undefined,
-    undecided: undefined,
-    isComplete: true,
-  });
-});
+test.each([
+  ["another failure", "hang", false],
+  ["the saved failure", "safety", true],
+] as const)(
+  "runs that show %s, and may have shared files, are repeated one at a time",
+  async (_, kind, isInDoubt) => {
+    const inner = inProcessPool(({ isExclusive }) => (isExclusive ? CORRECT : INFLATED));
+    const pool: Pool = {
+      ...inner,
+      async run(spec, signal, options) {
+        const trial = await inner.run(spec, signal, options);
+        return trial && { ...trial, mayHaveSharedFiles: options?.isExclusive !== true };
+      },
+    };
+    const { type } = failuresIn(await runTrial(ADD, INFLATED))[0]!;
+    const failure = { kind, type, title: "" };
+    const judged = await judge(ADD, pool, NEVER_ABORTED, { runCount: 3, failure });
+    expect(judged).toMatchObject({ finding: undefined, isComplete: true });
+    expect(judged.undecided !== undefined).toBe(isInDoubt);
+  },
+);
 
 test.each([
   ["is unavailable", ErrorCode.temporarilyUnavailable, "", true],

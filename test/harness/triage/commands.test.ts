@@ -7,6 +7,7 @@ import { makeNode as proxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { conclude, startShrinking } from "../../../src/harness/fuzz/conclude.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
+import { replayFinding } from "../../../src/harness/fuzz/replay.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import {
   describeNoFailure,
@@ -204,4 +205,63 @@ function stopsOnLatency(host: Host): NodeProgram {
 test("a deadlock that needs latency is a hang if the nodes hold no election", async () => {
   const options = "-w lin-kv --node-count 1 --time-limit 5 --test-count 30";
   expect((await search(options, stopsOnLatency)).conclusion?.title).toBe("hang");
+});
+
+test.each([
+  ["malformed reply", { type: "topology_ok", extra: 1 }],
+  ["error reply", { type: "error", code: ErrorCode.notSupported }],
+  ["hang", undefined],
+])("a run that stops at topology has the title %p, and the kind of a hang", async (title, body) => {
+  const trial = await runTrial(parseSpec("--node-count 1"), (host) => {
+    const node = new Node(host);
+    node.on("topology", (request) => void (body && node.reply(request, body)));
+    return node;
+  });
+  expect(failuresIn(trial)).toMatchObject([{ kind: "hang", type: "no-answer", title }]);
+});
+
+/** A log that loses nothing, but whose polls take 3 s and return one message. */
+function slowLog(host: Host): Node {
+  const node = new Node(host);
+  const logs: Record<string, [number, unknown][]> = {};
+  node.on("send", (request) => {
+    const log = (logs[`${request.body["key"]}`] ??= []);
+    node.reply(request, {
+      type: "send_ok",
+      offset: log.push([log.length, request.body["msg"]]) - 1,
+    });
+  });
+  node.on("poll", (request) => {
+    const offsets = Object.entries(request.body["offsets"] as Record<string, number>);
+    const pages = offsets.map(([key, offset]) => [key, logs[key]?.slice(offset, offset + 1)]);
+    node.after(3000, () =>
+      node.reply(request, { type: "poll_ok", msgs: Object.fromEntries(pages) }),
+    );
+  });
+  node.on("commit_offsets", (request) => node.reply(request, { type: "commit_offsets_ok" }));
+  return node;
+}
+
+const SENDS = [1, 2, 3, 4, 5, 6].map((msg) => `0s ask n0 {"type":"send","key":"0","msg":${msg}}`);
+const SLOW_POLLS = [
+  ..."--challenge 5a --rate 0 --time-limit 1 --seed 1 --virtual".split(" "),
+  "--scenario",
+  SENDS.join("; "),
+];
+
+test("a failure that slowness excuses is not said to be absent in real time", async () => {
+  const shrunk = await shrinkInProcess(SLOW_POLLS, slowLog, { realTimeNode: slowLog });
+  expect(shrunk).toMatchObject({ status: "dismissed", realTime: undefined });
+});
+
+test("a replay does not pass if it sees its saved failure with only an excuse", async () => {
+  const spec = parseSpec(SLOW_POLLS);
+  const failure = { kind: "missing", type: "unseen", title: "" } as const;
+  const saved = { spec, base: spec, failure, runCount: 1, path: "" };
+  const { undecided } = await replayFinding(
+    saved,
+    inProcessPool(() => slowLog),
+    NEVER_ABORTED,
+  );
+  expect(undecided?.failure.type).toBe("unseen");
 });

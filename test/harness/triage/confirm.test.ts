@@ -107,6 +107,24 @@ test("a failed check that never recurs is not shrunk, and proves nothing", async
   });
 });
 
+test.each([
+  ["is slow convergence if virtual time shows it, and then its cure", 40_000, "slow"],
+  ["stays confirmed if virtual time shows no cure", 400_000, "confirmed"],
+  ["stays confirmed if virtual time has caught up by then", 15_000, "confirmed"],
+] as const)(
+  "a write that real time lacks after its longest wait %s",
+  async (_, virtualMs, status) => {
+    const realRecoveries: number[] = [];
+    const pool = inProcessPool(({ isRealTime }) => gossipingSet(isRealTime ? 40_000 : virtualMs), {
+      hasRealTime: true,
+      onTrial: ({ spec }) =>
+        void (spec.clock === "real" && realRecoveries.push(spec.recoverySeconds)),
+    });
+    expect((await judge(ADD, pool, NEVER_ABORTED)).finding?.status).toBe(status);
+    expect(Math.max(...realRecoveries)).toBeLessThanOrEqual(20);
+  },
+);
+
 describe.each([...CLOCKS])("in %s time", (clock) => {
   test("a check of the final reads that more time satisfies is slow convergence", async () => {
     const pool = poolOn(clock, () => gossipingSet(15_000));

@@ -1,6 +1,6 @@
-/** Part of the matrix, with real processes in real time. */
+/** Part of the matrix, with real processes: in real time, and in the default mode. */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { sharedDirectory } from "../../support/directory.ts";
@@ -28,6 +28,12 @@ const CELLS: readonly Cell[] = [
   ["lock", "ignores-at-first"],
   // Not `forgets`: later requests can hide a lost add, depending on their timing.
   ["or-set", "gossips-rarely"],
+  ["g-counter", "hangs-when-idle"],
+  ["broadcast", "blocks-writes"],
+  ["unique-ids", "loses-overlapping"],
+  ["unique-ids", "withholds-late-replies"],
+  ["lock", "blocks-while-held"],
+  ["lin-kv", "followers-ignore"],
 ];
 
 test("the cells cover every workload and every behaviour", () => {
@@ -36,9 +42,14 @@ test("the cells cover every workload and every behaviour", () => {
 });
 
 // A cell spends most of its time waiting. `shrink` takes the latest run, so each needs its own store.
-test.concurrent.each([...CELLS])(
-  "in real time, every command agrees about %s with the behaviour %s",
-  (workload, behaviour) =>
-    checkCell([workload, behaviour], mkdtempSync(join(directory, "cell-")), "real"),
-  CELL_TIMEOUT_MS,
-);
+describe.each([
+  ["in real time", "real"],
+  ["in the default mode", "both"],
+] as const)("%s", (_, clock) => {
+  test.concurrent.each([...CELLS])(
+    "every command agrees about %s with the behaviour %s",
+    (workload, behaviour) =>
+      checkCell([workload, behaviour], mkdtempSync(join(directory, "cell-")), clock),
+    CELL_TIMEOUT_MS,
+  );
+});

@@ -1,4 +1,4 @@
-/** A sample of the matrix. matrix.slow.ts checks every cell. */
+/** A sample of the matrix. The matrix*.slow.ts files check the rest. */
 
 import { test } from "bun:test";
 import { emptyDirectory } from "../../support/directory.ts";
@@ -12,4 +12,10 @@ test.each([
   ["lock", "ignores-at-first"],
 ] as const)("every command agrees about %s with the behaviour %s", (workload, behaviour) =>
   checkCell([workload, behaviour], directory),
+);
+
+test(
+  "every command agrees about a lost request in the default mode, which uses both clocks",
+  () => checkCell(["unique-ids", "loses-overlapping"], directory, "both"),
+  120_000,
 );

@@ -44,6 +44,19 @@ test("a value that counts as lost goes before one that is only missing from a no
   ]);
 });
 
+test.each([
+  ["read [0 nil]", "no cas succeeded"],
+  ["cas [0 [1 2]]", "possible hang"],
+])("if no cas succeeds and the last %s times out, the title is %p", (request, title) => {
+  const lines = `
+    0 does read [0 nil]
+    0 invoke cas [0 [1 2]]
+    0 fail cas [0 [1 2]]
+    0 invoke ${request}
+    0 info ${request} |:error :net-timeout`;
+  expect(check({ workload: "lin-kv" }, lines).summary.headline).toStartWith(`Invalid: ${title}.`);
+});
+
 test.each<readonly [string, CheckOptions, string]>([
   ["empty transaction graph", { workload: "txn-rw-register" }, "0 does txn [[:r 1 nil]]"],
   ["empty transaction graph", { workload: "txn-rw-register" }, "0 does txn [[:r 1 7]]"],

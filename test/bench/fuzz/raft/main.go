@@ -28,6 +28,7 @@ const (
 )
 
 var bug = flag.String("bug", "", "the bug to turn on")
+var onlyLeader = flag.Bool("only-leader", false, "followers ignore clients, which is not a bug")
 
 type Message struct {
 	Src  string          `json:"src"`
@@ -155,6 +156,8 @@ func (n *Node) onRequest(request Request) {
 		n.reply(request, n.execute(request))
 	case n.role == leader:
 		n.propose(request)
+	case *onlyLeader:
+		// The client times out.
 	case n.leaderID != "":
 		n.send(n.leaderID, Forward{"forward", request})
 	default:

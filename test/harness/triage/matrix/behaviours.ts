@@ -13,8 +13,24 @@ const GOSSIP_INTERVAL_MS = 4000;
 
 const SERVICE_CALLS = 6;
 
+/** Longer than the short recovery period too, so that only the full one shows the hang. */
+const IDLE_MS = 4000;
+
+const CLIENT_TIMEOUT_MS = 5000;
+
+/** How long a request is held, before it is served or tried again. */
+const HOLD_MS = 50;
+
 type Misbehaviour =
-  "silent" | "exits" | "answers-replies" | "forgets" | "invents" | "gossips-rarely-and-forgets";
+  | "silent"
+  | "exits"
+  | "answers-replies"
+  | "forgets"
+  | "invents"
+  | "gossips-rarely-and-forgets"
+  | "hangs-when-idle"
+  | "blocks-writes"
+  | "loses-overlapping";
 type Quirk =
   | "correct"
   | "slow"
@@ -22,7 +38,10 @@ type Quirk =
   | "refuses-at-first"
   | "ignores-at-first"
   | "gossips-rarely"
-  | "calls-services";
+  | "calls-services"
+  | "withholds-late-replies"
+  | "blocks-while-held"
+  | "followers-ignore";
 export type BehaviourName = Misbehaviour | Quirk;
 
 export const BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
@@ -73,7 +92,77 @@ export const BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   "ignores-at-first": unavailable(() => {}),
   "gossips-rarely": gossipsRarely,
   "calls-services": callsServices,
+  "hangs-when-idle": ({ now, deliver }) => {
+    let lastMs = Infinity;
+    return {
+      onRequest(request) {
+        if (now() - lastMs > IDLE_MS) return;
+        lastMs = now();
+        deliver(request);
+      },
+    };
+  },
+  "blocks-writes": ({ subject, deliver }) => {
+    let writeCount = 0;
+    return {
+      onRequest(request) {
+        const isWrite = subject.acknowledge?.(request.body) !== undefined;
+        if (!isWrite || ++writeCount <= HEALTHY_REQUESTS) deliver(request);
+      },
+    };
+  },
+  "loses-overlapping": ({ deliver }) => {
+    let held: Timer | undefined;
+    return {
+      onRequest(request) {
+        clearTimeout(held);
+        held = setTimeout(() => deliver(request), HOLD_MS);
+      },
+    };
+  },
+  "withholds-late-replies": withholdsLateReplies,
+  "blocks-while-held": blocksWhileHeld,
+  "followers-ignore": ({ peers, deliver }) => ({
+    onRequest(request) {
+      if (peers().every((peer) => peer < request.dest)) deliver(request);
+    },
+  }),
 };
+
+/** Is slow, and does not reply to a client that has timed out, because Maelstrom would mute it. */
+function withholdsLateReplies(wrapper: Wrapper): Hooks {
+  const slow = callsServices(wrapper);
+  const arrivals = new Map<string, number>();
+  return {
+    ...slow,
+    onRequest(request) {
+      arrivals.set(`${request.src} ${request.body["msg_id"]}`, wrapper.now());
+      slow.onRequest?.(request);
+    },
+    editReply(body, client) {
+      const arrivalMs = arrivals.get(`${client} ${body["in_reply_to"]}`) ?? Infinity;
+      return wrapper.now() - arrivalMs < CLIENT_TIMEOUT_MS ? body : null;
+    },
+  };
+}
+
+/** Tries a refused `acquire` again and again, instead of replying. */
+function blocksWhileHeld({ deliver }: Wrapper): Hooks {
+  const acquires = new Map<string, Envelope>();
+  return {
+    onRequest(request) {
+      const { src, body } = request;
+      if (body.type === "acquire") acquires.set(`${src} ${body["msg_id"]}`, request);
+      deliver(request);
+    },
+    editReply(body, client) {
+      const request = acquires.get(`${client} ${body["in_reply_to"]}`);
+      if (request === undefined || body.type !== "error") return body;
+      setTimeout(() => deliver(request), 10 * HOLD_MS);
+      return null;
+    },
+  };
+}
 
 function forgets({ subject, requestCount, deliver, reply }: Wrapper): Hooks {
   return {

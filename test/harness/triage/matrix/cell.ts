@@ -15,6 +15,8 @@ interface Expected {
   readonly kinds: readonly string[];
   /** The same node without its bug. */
   readonly fixed?: BehaviourName;
+  /** What `eddy test` needs to show the bug, and a search has to add by itself. */
+  readonly testOptions?: readonly string[];
 }
 
 /** Any other behaviour is harmless. */
@@ -28,6 +30,13 @@ const EXPECTED: Partial<Record<BehaviourName, Expected>> = {
     kinds: ["missing", "safety"],
     fixed: "gossips-rarely",
   },
+  "hangs-when-idle": { word: "Invalid", title: "hang", kinds: ["hang"] },
+  "blocks-writes": { word: "Invalid", title: "hang", kinds: ["hang"] },
+  "loses-overlapping": {
+    word: "Invalid",
+    kinds: ["availability", "hang"],
+    testOptions: ["--concurrency", "4n"],
+  },
   invents: { word: "Invalid", kinds: ["safety", "missing"] },
 };
 
@@ -38,12 +47,29 @@ const AVAILABLE: ReadonlySet<BehaviourName> = new Set([
   "chatty",
   "gossips-rarely",
   "calls-services",
+  "withholds-late-replies",
 ]);
+
+/** These are harmless, but may end a test with timeouts that it calls a possible hang. */
+const IGNORING: ReadonlySet<BehaviourName> = new Set(["blocks-while-held", "followers-ignore"]);
+
+/** The workloads of the behaviours that suit only some. */
+const ONLY: Partial<Record<BehaviourName, readonly string[]>> = {
+  "hangs-when-idle": ["broadcast", "g-set", "g-counter", "pn-counter", "kafka", "or-set"],
+  "blocks-writes": ["broadcast", "g-set", "g-counter", "pn-counter", "kafka", "lin-kv"],
+  "loses-overlapping": ["unique-ids", "g-set", "txn-rw-register"],
+  "blocks-while-held": ["lock"],
+  "followers-ignore": ["lin-kv", "lock"],
+};
+
+/** "both" is the default mode, in which neither `--virtual` nor `--real-time` is given. */
+export type Clocks = ClockKind | "both";
 
 export type Cell = readonly [workload: string, behaviour: BehaviourName];
 
 export const CELLS: readonly Cell[] = Object.entries(SUBJECTS).flatMap(([workload, subject]) =>
   (Object.keys(BEHAVIOURS) as BehaviourName[])
+    .filter((behaviour) => ONLY[behaviour]?.includes(workload) ?? true)
     .filter((behaviour) => !behaviour.endsWith("forgets") || subject.acknowledge !== undefined)
     .filter((behaviour) => !behaviour.startsWith("gossips") || subject.gossips)
     // Under a steady load, a remove then sees too few adds to empty the set, so no lost add shows.
@@ -58,14 +84,15 @@ const EXIT_CODES = { Invalid: 1, Failed: 3 } as const;
 export async function checkCell(
   [workload, behaviour]: Cell,
   directory: string,
-  clock: ClockKind = "virtual",
+  clock: Clocks = "virtual",
 ): Promise<void> {
   const { file, options = [], mayFail } = SUBJECTS[workload]!;
   const isReal = clock === "real";
   const named = file && ["-w", join(import.meta.dir, "../../../../src/examples", file)];
-  const node = (name: BehaviourName) => {
+  const expected = EXPECTED[behaviour];
+  const node = (name: BehaviourName, isVirtual = clock === "virtual") => {
     const program = ["--bin", join(import.meta.dir, "node.ts"), "--", workload, name];
-    return isReal ? program : ["--virtual", ...program];
+    return isVirtual ? ["--virtual", ...program] : program;
   };
   const eddy = async (...args: readonly string[]) => {
     const { exitCode, stdout, stderr } = await runEddy("", args, { cwd: directory });
@@ -79,20 +106,25 @@ export async function checkCell(
   if (AVAILABLE.has(behaviour)) {
     base.push("--nemesis", "partition", ...(mayFail ? [] : ["--availability", "total"]));
   }
+  if (behaviour === "loses-overlapping") base.push("--availability", "total");
   const realTime = isReal ? ["--real-time", "--time", "90"] : [];
   const load = ["--rate", "20", "--time-limit", "12", "--latency", "5", "--nemesis-interval", "3"];
+  load.push(...(expected?.testOptions ?? []));
 
-  const test = await eddy("test", ...base, ...load, ...node(behaviour));
+  // A single test has only one clock.
+  const test = await eddy("test", ...base, ...load, ...node(behaviour, !isReal));
   const shrink = await eddy("shrink", ...realTime, ...(named || []));
   const search = [...realTime, "--test-count", "30", "--json", "--store", "fuzzed"];
   // The search must find the failure by itself, without replaying the shrunk test.
   const fuzz = await eddy("fuzz", ...base, ...search, "--no-save", ...node(behaviour));
   const { finding } = JSON.parse(fuzz.stdout);
 
-  const expected = EXPECTED[behaviour];
   if (expected === undefined) {
-    expect(test.heading, test.text).toStartWith("Valid: ");
-    expect(shrink.heading, shrink.text).toStartWith("Nothing to shrink");
+    if (IGNORING.has(behaviour)) expect([test.exitCode, shrink.saved], test.text).toEqual([0, ""]);
+    else {
+      expect(test.heading, test.text).toStartWith("Valid: ");
+      expect(shrink.heading, shrink.text).toStartWith("Nothing to shrink");
+    }
     expect([fuzz.exitCode, finding], fuzz.text).toEqual([0, null]);
     return;
   }

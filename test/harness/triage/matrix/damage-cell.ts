@@ -80,7 +80,11 @@ export async function checkDamageCell(
     expect.stringContaining(".txt"),
   ]);
   const replay = await eddy("test", "--replay", shrink.saved, ...named, ...node);
-  for (const { exitCode, text } of [fuzz, replay]) expect([1, 3], text).toContain(exitCode);
+  for (const { exitCode, text } of [fuzz, replay]) {
+    // A failure of the harness also exits with 3, but has no such heading.
+    const [, word] = /^(Invalid|Failed): .* \(run \d/mu.exec(text) ?? [];
+    expect(exitCode, text).toBe(word === "Failed" ? 3 : 1);
+  }
   for (const { store, text } of [shrink, fuzz, replay]) {
     expect(await marksDamage(store), text).toBe(true);
   }

@@ -29,8 +29,8 @@ export interface Hooks {
   onRequest?(request: Envelope): void;
   /** Receives what other nodes and services send. */
   onPeer?(message: Envelope): void;
-  /** Returns the reply to send a client instead. */
-  editReply?(body: Body): Body;
+  /** Returns the reply to send a client instead, or null to send none. */
+  editReply?(body: Body, client: string): Body | null;
 }
 
 export function wrap(host: Host, subject: Subject, behaviour: Behaviour): NodeProgram {
@@ -53,8 +53,9 @@ export function wrap(host: Host, subject: Subject, behaviour: Behaviour): NodePr
   const write = (lines: string): void => {
     for (const line of lines.split("\n")) {
       const message: Envelope = JSON.parse(line);
-      const body = (isClient(message.dest) && hooks.editReply?.(message.body)) || message.body;
-      host.write(JSON.stringify({ ...message, body }));
+      const { dest, body } = message;
+      const edited = isClient(dest) && hooks.editReply ? hooks.editReply(body, dest) : body;
+      if (edited !== null) host.write(JSON.stringify({ ...message, body: edited }));
     }
   };
   const node = subject.makeNode({

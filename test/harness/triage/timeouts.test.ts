@@ -1,0 +1,269 @@
+/** Late is not never: lost requests, silent types of request, and what a search does with them. */
+
+import { describe, expect, test } from "bun:test";
+import { type Host, KV, type Message, Node } from "eddy";
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { fuzzExitCode, printResult, toJson } from "../../../src/cli/fuzz/output.ts";
+import { stdout } from "../../../src/cli/terminal.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
+import { judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
+import { type Pool } from "../../../src/harness/pool/pool.ts";
+import { type RunSpec } from "../../../src/harness/spec.ts";
+import { failuresIn } from "../../../src/harness/triage/classify.ts";
+import { withFailureNamed } from "../../../src/harness/triage/naming.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { parseSpec } from "../../support/spec.ts";
+
+function scripted(args: string, ...steps: readonly string[]): RunSpec {
+  const options = `--virtual --rate 0 --time-limit 2 --seed 1 ${args}`.split(" ");
+  return parseSpec([...options, "--scenario", steps.join("; ")]);
+}
+
+const GENERATE = '0s ask n0 {"type":"generate"}';
+
+type Work = (node: Node, request: Message) => Promise<unknown>;
+
+/** Replies once `work` is done, unless the client has timed out by then. */
+function withholding(work: Work): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    node.on("generate", async (request) => {
+      const deadlineMs = host.now() + 5000;
+      await work(node, request);
+      if (host.now() < deadlineMs) node.reply(request, { type: "generate_ok", id: node.random() });
+    });
+    return node;
+  };
+}
+
+function sleep(node: Node, delayMs: number): Promise<void> {
+  return new Promise((wake) => void node.after(delayMs, wake));
+}
+
+const NEVER = new Promise<never>(() => {});
+
+/** Gives each node a counter of its own requests, from 1. */
+function counting(work: (node: Node, count: number) => Promise<unknown>): NodeFactory {
+  return (host) => {
+    let count = 0;
+    return withholding((node) => work(node, ++count))(host);
+  };
+}
+
+async function callService(node: Node, trips: number): Promise<void> {
+  for (let trip = 0; trip < trips; trip++) await new KV(node, "lin-kv").write("key", trip);
+}
+
+const losesFirst = counting((node, count) => (count === 1 ? NEVER : sleep(node, 0)));
+const losesLast = counting((node, count) => (count === 2 ? NEVER : sleep(node, 0)));
+const chatsAndLoses = counting((node, count) => {
+  if (count === 1) node.every(500, () => void callService(node, 1));
+  return count === 1 ? NEVER : sleep(node, 0);
+});
+
+const needsVoters: NodeFactory = (host) => {
+  const voter = new Node(host);
+  voter.on("write", (request) => {
+    if (voter.nodeIds.length > 1) voter.reply(request, { type: "write_ok" });
+  });
+  return voter;
+};
+
+describe("under total availability, in a harsh run", () => {
+  const AVAILABLE = "-w unique-ids --node-count 1 --availability total";
+  const base = parseSpec(AVAILABLE);
+
+  test.each<[string, NodeFactory, boolean, string[]]>([
+    ["loses the first of two requests", losesFirst, true, []],
+    ["loses the last, which also looks like a silence", losesLast, true, []],
+    ["loses one while it sends periodic messages", chatsAndLoses, true, []],
+    ["is killed before it can reply", losesFirst, false, ["1s kill n0"]],
+    ["is behind with a queue", counting((node, count) => sleep(node, 3000 * count)), false, []],
+    ["is still at work on it", counting((node, n) => callService(node, n > 1 ? 0 : 15)), false, []],
+  ])("a node that %s", async (_, node, isLost, faults) => {
+    const spec = scripted(`${AVAILABLE} --latency 200`, GENERATE, GENERATE, ...faults);
+    const pool = inProcessPool(() => node);
+    const { finding, undecided } = await judge(spec, pool, NEVER_ABORTED, { base });
+    expect([finding?.failure.isLost ?? false, undecided]).toEqual([isLost, undefined]);
+  });
+
+  test("a request is not lost on fewer voters than the test has", async () => {
+    const options = "-w lin-kv --availability total --node-count";
+    const write = '0s ask n0 {"type":"write","key":0,"value":1}';
+    const judged = await judge(
+      scripted(`${options} 1`, write),
+      inProcessPool(() => needsVoters),
+      NEVER_ABORTED,
+      {
+        base: parseSpec(`${options} 3`),
+      },
+    );
+    expect([judged.finding, judged.undecided]).toEqual([undefined, undefined]);
+  });
+});
+
+/** A broadcast node that replies to a new value only if `acknowledges` resolves. */
+function broadcasting(acknowledges: (node: Node, count: number) => Promise<unknown>): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    const values = new Set<unknown>();
+    node.on("topology", (request) => node.reply(request, { type: "topology_ok" }));
+    node.on("read", (request) => node.reply(request, { type: "read_ok", messages: [...values] }));
+    node.on("tell", (request) => {
+      values.add(request.body["value"]);
+      node.reply(request, { type: "tell_ok" });
+    });
+    node.on("broadcast", async (request) => {
+      const value = request.body["message"];
+      if (!values.has(value)) {
+        values.add(value);
+        await Promise.all(node.nodeIds.map((peer) => tell(node, peer, value)));
+        await acknowledges(node, values.size);
+      }
+      node.reply(request, { type: "broadcast_ok" });
+    });
+    return node;
+  };
+}
+
+function tell(node: Node, peer: string, value: unknown): Promise<unknown> {
+  const body = { type: "tell", value };
+  return node.rpc(peer, body, { timeoutMs: 500 }).catch(() => tell(node, peer, value));
+}
+
+const waitsForPeers = broadcasting(async () => {});
+const blocksAfterOne = broadcasting(async (_, count) => count > 1 && NEVER);
+
+async function headline(spec: RunSpec, node: NodeFactory): Promise<string> {
+  return withFailureNamed(await runTrial(spec, node)).summary.headline;
+}
+
+describe("one type of request", () => {
+  const TWO = ["0s broadcast 0 at n0", "1s broadcast 1 at n0"];
+  const PLAIN = scripted("--node-count 2", ...TWO);
+  const PARTITIONED = scripted("--node-count 2", "500ms isolate n0", ...TWO);
+
+  test("that blocks is named by a test, unless it timed out only during a fault", async () => {
+    expect(await headline(PLAIN, blocksAfterOne)).toStartWith(
+      "Valid by Maelstrom's rules: possible hang. The last broadcast request to n0 timed out",
+    );
+    expect(await headline(PARTITIONED, waitsForPeers)).toStartWith("Valid: ");
+  });
+
+  test("that blocks is a hang, although reads and duplicates get replies", async () => {
+    const pool = inProcessPool(() => blocksAfterOne);
+    const { finding } = await judge(PARTITIONED, pool, NEVER_ABORTED);
+    expect(finding?.failure).toMatchObject({
+      title: "hang",
+      node: "n0",
+      silence: { f: "broadcast" },
+    });
+  });
+
+  test("is not silent at a node that leaves it to others", async () => {
+    const node = broadcasting(async ({ id }) => id === "n1" && NEVER);
+    const steps = ["0s broadcast 0 at n0", "1s broadcast 1 at n1"];
+    expect(failuresIn(await runTrial(scripted("--node-count 2", ...steps), node))).toEqual([]);
+    // If it was the only node to be asked, the others are asked before it counts.
+    const alone = scripted("--node-count 2", ...steps.slice(1));
+    expect(
+      await judge(
+        alone,
+        inProcessPool(() => node),
+        NEVER_ABORTED,
+      ),
+    ).toMatchObject({
+      finding: undefined,
+      dismissedCount: 1,
+    });
+  });
+
+  test.each(["virtual", "real"] as const)(
+    "may block during a saved partition, in %s time",
+    async (clock) => {
+      const spec = { ...PARTITIONED, clock };
+      const failure = { kind: "hang", type: "no-reply", title: "hang" } as const;
+      const saved = { spec, base: spec, failure, runCount: 2, path: "" };
+      const pool = inProcessPool(() => waitsForPeers, { hasRealTime: true });
+      const replay = await replayFinding(saved, pool, NEVER_ABORTED);
+      expect(replay).toMatchObject({ finding: undefined, undecided: undefined, isComplete: true });
+      expect(replay.dismissedCount).toBe(replay.clocks.length);
+    },
+  );
+});
+
+async function search(args: string, pool: Pool) {
+  const command = parseFuzzArgs(`--command node --seed 1 --time 600 ${args}`.split(" "))!;
+  let suspectCount = 0;
+  const result = await fuzz(command, pool, NEVER_ABORTED, {
+    onTrial: (_, __, suspect) => void (suspect && suspectCount++),
+  });
+  const report = { ...result, command, path: undefined, signalExitCode: undefined };
+  const lines: string[] = [];
+  printResult({ ...stdout, print: (line) => void lines.push(line) }, report);
+  const text = lines.join(" ").replaceAll("\n", " ");
+  return { ...result, suspectCount, text, json: toJson(report), exitCode: fuzzExitCode(report) };
+}
+
+const IDS = "-w unique-ids --node-count 1 --time-limit 1";
+const correct = counting(async () => {});
+const deadlocked = counting(() => NEVER);
+
+function poolWith(inRealTime: () => NodeFactory): Pool {
+  const pool: Pool = inProcessPool(
+    ({ isRealTime }) => (isRealTime || pool.clock === "real" ? inRealTime() : deadlocked),
+    { hasRealTime: true },
+  );
+  return pool;
+}
+
+describe("a hang that lasts in virtual time, but not in a rerun in real time,", () => {
+  test("is unknown if real time never shows it", async () => {
+    const pool = poolWith(() => correct);
+    const { exitCode, text } = await search(`${IDS} --rate 2 --test-count 8`, pool);
+    expect([exitCode, pool.clock]).toEqual([2, "real"]);
+    expect(text).toContain("use --real-time");
+  });
+
+  test("is found if real time goes on to show it", async () => {
+    const pool = poolWith(() => (pool.clock === "real" ? deadlocked : correct));
+    const { finding } = await search(`${IDS} --rate 2 --test-count 30`, pool);
+    expect([finding?.failure.title, pool.clock]).toEqual(["hang", "real"]);
+  });
+});
+
+function wakingLate(host: Host): Node {
+  const node = new Node(host);
+  node.on("generate", (request) => {
+    if (host.now() > 3000) node.reply(request, { type: "generate_ok", id: node.random() });
+  });
+  return node;
+}
+
+test("a search counts the suspects that it dismisses, and those that it skips", async () => {
+  const pool = inProcessPool(() => wakingLate);
+  const { text, json, suspectCount: count } = await search(`${IDS} --test-count 30`, pool);
+  expect(text).toMatch(
+    new RegExp(
+      `Dismissed ${count} suspected failures \\(hang ×${count}\\), \\d+ without a rerun`,
+      "u",
+    ),
+  );
+  expect(json).toMatchObject({ fuzz: { "dismissed-count": count } });
+});
+
+test("a search goes on to a run's lost request after dismissing its silence", async () => {
+  const pool = inProcessPool(() => losesLast);
+  const scenario = ["--scenario", `${GENERATE}; ${GENERATE}`];
+  const args = `${IDS} --availability total --rate 0 --latency 0 --test-count 1`.split(" ");
+  const command = parseFuzzArgs(["--command", "node", "--seed", "1", ...args, ...scenario])!;
+  // Added latency makes the run harsh, so that its mere timeout is excused.
+  const inner: Pool = {
+    ...pool,
+    run: (spec, signal, options) =>
+      pool.run(options?.onStart ? { ...spec, latencyMs: 1 } : spec, signal, options),
+  };
+  const { finding, dismissals } = await fuzz(command, inner, NEVER_ABORTED);
+  expect([dismissals.map(({ title }) => title), finding?.failure.isLost]).toEqual([["hang"], true]);
+});
