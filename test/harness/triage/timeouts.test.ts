@@ -62,6 +62,11 @@ const chatsAndLoses = counting((node, count) => {
   return count === 1 ? NEVER : sleep(node, 0);
 });
 
+const takesTurns: NodeFactory = (host) => {
+  let turn = Promise.resolve();
+  return withholding((node) => (turn = turn.then(() => sleep(node, 3000))))(host);
+};
+
 const needsVoters: NodeFactory = (host) => {
   const voter = new Node(host);
   voter.on("write", (request) => {
@@ -79,13 +84,16 @@ describe("under total availability, in a harsh run", () => {
     ["loses the last, which also looks like a silence", losesLast, true, []],
     ["loses one while it sends periodic messages", chatsAndLoses, true, []],
     ["is killed before it can reply", losesFirst, false, ["1s kill n0"]],
-    ["is behind with a queue", counting((node, count) => sleep(node, 3000 * count)), false, []],
+    ["is behind with a queue", takesTurns, false, []],
     ["is still at work on it", counting((node, n) => callService(node, n > 1 ? 0 : 15)), false, []],
   ])("a node that %s", async (_, node, isLost, faults) => {
     const spec = scripted(`${AVAILABLE} --latency 200`, GENERATE, GENERATE, ...faults);
     const pool = inProcessPool(() => node);
     const { finding, undecided } = await judge(spec, pool, NEVER_ABORTED, { base });
-    expect([finding?.failure.isLost ?? false, undecided]).toEqual([isLost, undefined]);
+    expect([finding?.failure.title, undecided]).toEqual([
+      isLost ? "unavailable" : undefined,
+      undefined,
+    ]);
   });
 
   test("a request is not lost on fewer voters than the test has", async () => {
