@@ -98,7 +98,7 @@ export function printAdvice(out: Stream, undecided: Undecided, store: StoreOptio
 }
 
 const VIRTUAL_ONLY_ADVICE =
-  "The timeout outlasted a longer wait in virtual time, but a rerun in real time passed. The " +
+  "The timeout outlasted a longer wait in virtual time, but a rerun in real time did not show it. The " +
   "cause may be a race in the node, or virtual time itself. To search without it, use --real-time.";
 
 const SHARED_FILES_ADVICE =

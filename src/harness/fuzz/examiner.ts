@@ -30,7 +30,7 @@ export class Examiner {
   milder: RunSpec | undefined;
   readonly #saved: Failure | undefined;
   readonly #context: RerunContext;
-  /** The timeouts, other than the saved one, that have been cleared. Each check takes a long run. */
+  /** The silences under faults, other than the saved one, that have been cleared once already. */
   readonly #harmless = new Set<string>();
 
   constructor(saved: Failure | undefined, context: RerunContext) {
@@ -60,11 +60,12 @@ export class Examiner {
     }
     for (const [key, failure] of distinct) {
       const suspect = { runNumber, trial, failure };
-      const confirmation = this.#harmless.has(key)
-        ? "cleared"
-        : suspects.includes(failure)
-          ? await confirm(suspect, this.#context, await gather(suspect))
-          : "unrepeated";
+      const confirmation =
+        failure.silence?.isUnderFaults && this.#harmless.has(key)
+          ? "cleared"
+          : suspects.includes(failure)
+            ? await confirm(suspect, this.#context, await gather(suspect))
+            : "unrepeated";
       if (typeof confirmation === "object") return confirmation;
       await this.#settle(suspect, confirmation);
     }

@@ -430,7 +430,7 @@ export class Search {
       this.inconclusive = { ...suspect, isVirtualOnly: true };
       // The cause is either a race or the tracer, and only real time can tell which.
       this.#pool.fallBack(
-        `run ${suspect.runNumber} had a lasting timeout in virtual time, but passed in real time`,
+        `run ${suspect.runNumber} had a lasting timeout in virtual time, but not in real time`,
       );
     }
     if (rankOf(finding, context.base) > rankOf(this.finding, context.base)) this.finding = finding;

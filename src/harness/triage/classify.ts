@@ -5,6 +5,7 @@
  * is missing a value.
  */
 
+import { type RunResult } from "../execute.ts";
 import { formatNode, hasTimedOut, isCompleted, pairCalls, type Call } from "../history/calls.ts";
 import { formatValue } from "../history/text.ts";
 import { findStackTraces } from "../run/stack-traces.ts";
@@ -102,6 +103,11 @@ export function isSameFailure(a: Failure, b: Failure): boolean {
   if (one !== undefined && other !== undefined && one !== other) return false;
   if (a.type === undefined || b.type === undefined) return [a, b].every(isCrashOrHang);
   return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
+}
+
+/** True if the run has the failure, whether or not anything excuses it. */
+export function shows(run: RunResult, failure: Failure): boolean {
+  return failuresIn(run).some((other) => isSameFailure(failure, other));
 }
 
 /**

@@ -4,38 +4,59 @@
  */
 
 import { findTimeouts, slowestReplyMs } from "../journal/replies.ts";
-import { failuresIn, isSameFailure, isTimeout } from "./classify.ts";
+import { seedsFrom } from "../plan/plan.ts";
+import { isTimeout, shows } from "./classify.ts";
 import { awaitReplies, keepAsking } from "./extend.ts";
-import { isMild } from "./mild.ts";
-import { type RerunContext, type Sighting } from "./rerun.ts";
-import { citesFinal, hasRepliedSince, SLOW_REPLY_MS } from "./suspects.ts";
+import { isMild, lacksVoters } from "./mild.ts";
+import { type RerunContext, type Sighting, type WaitResult } from "./rerun.ts";
+import { citesFinal, endsWithReply, SLOW_REPLY_MS } from "./suspects.ts";
 
-/** How many real-time reruns it takes to clear a failure, or to give up on seeing it again. */
+/** How many reruns it takes to clear a failure, or to give up on seeing it again. */
 const RERUN_COUNT = 3;
 
 export async function isCleared(sighting: Sighting, context: RerunContext): Promise<boolean> {
-  return (await getsReply(sighting, context)) || isDueToSlowMachine(sighting, context);
+  const wait = await waitForReply(sighting, context);
+  if (wait === "recovered") return true;
+  if (wait === "persisted") return false;
+  if (wait === "absent" && (await needsVoters(sighting, context))) return true;
+  return isDueToSlowMachine(sighting, context);
 }
 
-/** True if a timeout is followed by a reply, in its own run or in a rerun that also times out. */
-async function getsReply(sighting: Sighting, context: RerunContext): Promise<boolean> {
+/** Looks for a reply after a timeout, in its own run or in a rerun that also times out. */
+async function waitForReply(sighting: Sighting, context: RerunContext): Promise<WaitResult> {
   const { trial, failure } = sighting;
   const isHang = failure.kind === "hang";
   // In a mild run, a late reply is itself what breaks an availability goal.
-  if (!isTimeout(failure) || (!isHang && isMild(trial, context.base))) return false;
+  if (!isTimeout(failure) || (!isHang && isMild(trial, context.base))) return undefined;
   const timeouts = findTimeouts(trial);
   const hasReply = isHang
-    ? hasRepliedSince(timeouts, failure)
+    ? endsWithReply(timeouts, failure)
     : timeouts.every(({ replyNs }) => replyNs !== undefined);
-  if (hasReply) return true;
+  if (hasReply) return "recovered";
   const extend = isHang && !citesFinal(failure, trial.history) ? keepAsking : awaitReplies;
   const isRealTime = trial.spec.clock === "real";
   const options = { isRealTime, isExclusive: trial.mayHaveSharedFiles === true };
   for (let count = isRealTime ? RERUN_COUNT : 1; count > 0; count--) {
     const wait = await extend(sighting, context, options);
-    if (wait !== "absent") return wait === "recovered";
+    if (wait !== "absent") return wait;
   }
-  return false;
+  return "absent";
+}
+
+/**
+ * True if a cluster that may be too small for an election times out with every seed, which a race
+ * would not. The same steps are also tried on enough nodes, where they have to get replies.
+ */
+async function needsVoters(
+  { trial: { spec }, failure }: Sighting,
+  { pool, signal, base }: RerunContext,
+): Promise<boolean> {
+  if (!lacksVoters(spec, base)) return false;
+  for (const seed of seedsFrom(spec.seed, RERUN_COUNT + 1).slice(1)) {
+    const again = await pool.run({ ...spec, seed }, signal, { isRealTime: spec.clock === "real" });
+    if (again === undefined || !shows(again, failure)) return false;
+  }
+  return true;
 }
 
 /**
@@ -51,7 +72,7 @@ async function isDueToSlowMachine(
   for (let count = 0; count < RERUN_COUNT; count++) {
     const alone = await pool.run(trial.spec, signal, { isRealTime: true, isExclusive: true });
     if (alone?.outcome.end !== "complete" || slowestReplyMs(alone) > slowestMs / 2) return false;
-    if (failuresIn(alone).some((other) => isSameFailure(failure, other))) return false;
+    if (shows(alone, failure)) return false;
   }
   return true;
 }

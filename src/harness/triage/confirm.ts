@@ -29,7 +29,7 @@ import {
   mustOutlastWait,
   SLOW_REPLY_MS,
 } from "./suspects.ts";
-import { findVirtualCure, mayRecover, waitInCopies, waitLonger } from "./wait.ts";
+import { mayRecover, waitInCopies, waitInVirtualTime, waitLonger } from "./wait.ts";
 
 /** A failure that slowness does not obviously explain, and that has not been confirmed yet. */
 export interface Suspect extends Sighting {
@@ -61,7 +61,7 @@ export type Confirmation =
   | "cleared"
   /** The failure did not recur, and slowness could explain it. So could a race. */
   | "unrepeated"
-  /** A timeout outlasted the wait in virtual time, but a rerun in real time passed. */
+  /** A timeout outlasted the wait in virtual time, but a rerun in real time did not show it. */
   | "virtual-only"
   /** The failure may be a bug, but the reruns did not prove it. */
   | "inconclusive";
@@ -83,8 +83,21 @@ export async function confirm(
   const { trial, failure } = suspect;
   if (failedAtStartup(trial)) return confirmAtStartup(suspect, context);
   if (mustOutlastWait(failure)) return confirmTimeout(suspect, context, options.wait);
-  const curedAfterSeconds = await findVirtualCure(suspect, context);
-  if (curedAfterSeconds !== undefined) return { ...suspect, status: "slow", curedAfterSeconds };
+  const virtual = await waitInVirtualTime(suspect, context);
+  if (virtual?.wait === "recovered") {
+    return { ...suspect, status: "slow", curedAfterSeconds: virtual.seconds };
+  }
+  const result = await confirmByReruns(suspect, context, options);
+  const isProven = virtual?.wait === "persisted" && typeof result === "string";
+  return isProven ? { ...suspect, status: "confirmed" } : result;
+}
+
+async function confirmByReruns(
+  suspect: Suspect,
+  context: RerunContext,
+  options: ConfirmOptions,
+): Promise<Confirmation> {
+  const { trial, failure } = suspect;
   const reruns = new Reruns(suspect, context);
   const unconfirmed = classifyUnrepeated(suspect, context.base);
   const needsWait = mayRecover(suspect, context.base);

@@ -46,7 +46,7 @@ export async function awaitReplies(
   return lost.length > 0 ? "persisted" : "absent";
 }
 
-/** Repeats the run up to the timeout that showed the hang, and then sends further requests. */
+/** Repeats the load of a run that had a hang, and then sends further requests. */
 export async function keepAsking(
   { trial: original, failure: seen }: Sighting,
   { pool, signal, base }: RerunContext,
@@ -82,7 +82,7 @@ const REQUEST_INTERVAL_MS = 2500;
 
 /**
  * At `startMs` every fault and any added latency end, and the silent nodes get requests at an
- * interval. That is a little after `timeout`, so that it can recur first.
+ * interval. That is a little after the load and its timeouts, so that those can recur first.
  *
  * Nodes that may elect a leader get the node count of `base`, without which an election may never
  * succeed.
@@ -93,11 +93,10 @@ function extendRun(
   timeout: Call,
   base: RunSpec,
 ): { readonly spec: RunSpec; readonly startMs: number } {
-  const timeoutMs = Math.ceil(timeout.completion.timeNs / 1e6);
-  const startMs = timeoutMs + SETTLE_MS;
-  const isBefore = ({ atMs }: { readonly atMs: number }): boolean => atMs < timeoutMs;
+  const lastMs = Math.ceil((history.findLast(({ isFinal }) => !isFinal)?.timeNs ?? 0) / 1e6);
+  const startMs = Math.max(lastMs, spec.timeLimitSeconds * 1000) + SETTLE_MS;
   const nodes = lacksVoters(spec, base) ? nodeNames(base.nodes.length) : spec.nodes;
-  const earlier = invokedOperations(history, spec).filter(isBefore);
+  const earlier = invokedOperations(history, spec);
   const bodies = chooseRequests(spec, failure, earlier);
   const requests: PlannedOperation[] = [];
   const unanswered = toRequest(spec.workload, timeout.invocation);
@@ -120,7 +119,7 @@ function extendRun(
     },
     operations: [...earlier, ...requests],
     faults: [
-      ...recorded.faults.filter(isBefore),
+      ...recorded.faults,
       { atMs: startMs, action: "heal" } as const,
       { atMs: startMs, action: "resume", nodes } as const,
       { atMs: startMs, action: "restart", nodes } as const,

@@ -17,7 +17,7 @@ import { isDownDuring, overlaps } from "../verdict/final-reads.ts";
 import { operationsWithoutSuccess } from "../verdict/stats.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 import { cite, type Failure } from "../workloads/failure.ts";
-import { getWorkload, WORKLOAD_NAMES } from "../workloads/index.ts";
+import { getWorkload, WORKLOAD_NAMES, type WorkloadName } from "../workloads/index.ts";
 
 const NO_REPLY = { kind: "hang", type: "no-reply", title: "hang" } as const;
 
@@ -31,13 +31,19 @@ export function findHangs(verdict: Verdict, calls: readonly Call[]): Failure[] {
   const inOrder = sent.toSorted(byInvocation);
   // A node's final reads are concurrent, and each must get a reply, so their order is that of completion.
   const hangs = hasFinalPhase(workload)
-    ? finalHangs(findTails(sent))
+    ? finalHangs(findTails(tellingCalls(workload, sent)))
     : silentNodes(verdict, findTails(inOrder));
   // One of a user's own requests may block by design, as the acquisition of a lock does.
   if (!WORKLOAD_NAMES.includes(workload) || (mayElectLeader && hangs.length > 0)) return hangs;
   const hung = new Set(hangs.map(({ node }) => node));
   const byType = Map.groupBy(inOrder, ({ invocation }) => invocation.f);
   return [...hangs, ...byType.entries().flatMap(([f, own]) => silentType(verdict, f, own, hung))];
+}
+
+/** The calls that can show whether a node answers its final reads. */
+export function tellingCalls(workload: WorkloadName, calls: readonly Call[]): readonly Call[] {
+  const { sendsNoRequest, isTrivialRead } = getWorkload(workload);
+  return calls.filter((call) => !sendsNoRequest?.(call.invocation) && !isTrivialRead?.(call));
 }
 
 /** True if the hang is about requests of type `f` to `node`. */

@@ -7,7 +7,7 @@ import { type Timeout } from "../journal/replies.ts";
 import { type Trial } from "../pool/pool.ts";
 import { isDownDuring } from "../verdict/final-reads.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { lacksVoters } from "./mild.ts";
+import { lacksVoters, peakCount } from "./mild.ts";
 
 /**
  * Returns the timeouts that had no reply by the end of the run, and no excuse for that. A node that
@@ -21,42 +21,69 @@ export function findUnanswered(
 ): readonly Call[] {
   const { spec, history, verdict, recording } = trial;
   if (verdict === undefined || recording.omittedEvents > 0 || lacksVoters(spec, base)) return [];
-  const answered = pairCalls(history, spec.nodes, spec.concurrency)
-    .filter((call) => !hasTimedOut(call))
-    .map((call) => ({ call, replyNs: call.completion.timeNs }));
-  const slowestNs = [...answered, ...timeouts].reduce(
-    (slowest, { call, replyNs = 0 }) => Math.max(slowest, replyNs - call.invocation.timeNs),
-    0,
+  const [first] = timeouts;
+  if (first === undefined) return [];
+  const answered = pairCalls(history, spec.nodes, spec.concurrency).filter(
+    (call) => !hasTimedOut(call),
   );
-  const last = history.at(-1);
+  const lastSlowNs = [
+    ...answered.map((call) => ({ call, replyNs: call.completion.timeNs })),
+    ...timeouts,
+  ]
+    .filter(({ call, replyNs = 0 }) => replyNs - call.invocation.timeNs >= halfWaitNs(first.call))
+    .reduce((last, { replyNs = 0 }) => Math.max(last, replyNs), -Infinity);
   return timeouts.flatMap(({ call, replyNs }) => {
-    const rest = { ...call, completion: last ?? call.completion };
-    const wasDown = verdict.faults.some((fault) => isDownDuring(fault, rest));
-    const wasBehind = call.invocation.timeNs + slowestNs >= halfwayNs(call);
-    return replyNs === undefined && !wasDown && !wasBehind ? call : [];
+    const { node, invocation } = call;
+    const rest = { ...call, completion: history.at(-1) ?? call.completion };
+    if (replyNs !== undefined || verdict.faults.some((fault) => isDownDuring(fault, rest)))
+      return [];
+    // The node had caught up if it answered such a request after the last slow reply.
+    const previous = answered.findLast(
+      (other) =>
+        other.completion.index < invocation.index &&
+        other.node === node &&
+        other.completion.f === invocation.f,
+    );
+    return lastSlowNs < (previous?.completion.timeNs ?? 0) ? call : [];
   });
 }
 
-/** Messages that the nodes still send this close to the end of an overtime are periodic. */
+/** The nodes count as idle for this last part of an overtime. */
 const IDLE_MS = 15_000;
 
 /**
- * Leaves out the calls that the nodes may still have been working on, in a run with overtime. The
- * sign of that is a type of message that they sent late in the client's wait, but not once idle.
+ * Leaves out the calls that the nodes may still have been working on, in a run with overtime. In the
+ * second half of such a client's wait, they sent more messages of some type than they ever do when idle.
  */
 export function withoutBusy(trial: Trial, calls: readonly Call[]): readonly Call[] {
   const { recording, outcome } = trial;
-  const events = recording.events.filter(({ src, dest }) => !isClient(src) && !isClient(dest));
-  const idle = events.filter(({ timeMs }) => timeMs > outcome.durationMs - IDLE_MS);
-  const periodic = new Set(idle.map(({ content }) => content["type"]));
-  const busyNs = events
-    .filter(({ content }) => !periodic.has(content["type"]))
-    .map(({ timeMs }) => historyTimeNs(trial, timeMs));
-  return calls.filter(
-    (call) => !busyNs.some((ns) => halfwayNs(call) <= ns && ns <= call.completion.timeNs),
+  const [first] = calls;
+  if (first === undefined) return [];
+  const windowNs = halfWaitNs(first);
+  const idleNs = historyTimeNs(trial, outcome.durationMs - IDLE_MS);
+  const sent = recording.events.filter(
+    ({ type, src, dest }) => type === "send" && !isClient(src) && !isClient(dest),
+  );
+  const streams = [...Map.groupBy(sent, ({ content }) => content["type"]).values()].map(
+    (events) => {
+      const timesNs = events.map(({ timeMs }) => historyTimeNs(trial, timeMs));
+      return {
+        timesNs,
+        idleCount: peakCount(
+          timesNs.filter((ns) => ns > idleNs),
+          windowNs,
+        ),
+      };
+    },
+  );
+  return calls.filter(({ completion: { timeNs: endNs } }) =>
+    streams.every(
+      ({ timesNs, idleCount }) =>
+        timesNs.filter((ns) => endNs - windowNs < ns && ns <= endNs).length <= idleCount,
+    ),
   );
 }
 
-function halfwayNs({ invocation, completion }: Call): number {
-  return (invocation.timeNs + completion.timeNs) / 2;
+function halfWaitNs({ invocation, completion }: Call): number {
+  return (completion.timeNs - invocation.timeNs) / 2;
 }

@@ -91,13 +91,18 @@ export function countClients({ scenario, rate, concurrency, nodes }: TestOptions
 /** The run's rate, plus the most scripted requests in any one second. */
 export function peakRate({ rate, scenario }: Pick<TestOptions, "rate" | "scenario">): number {
   const times = scenario.filter(isRequestStep).map(({ atMs }) => atMs);
+  return rate + peakCount(times, 1000);
+}
+
+/** The most of the ascending `times` that fall within any window of this length. */
+export function peakCount(times: readonly number[], length: number): number {
   let first = 0;
   let most = 0;
-  for (const [index, atMs] of times.entries()) {
-    while ((times[first] ?? atMs) <= atMs - 1000) first++;
+  for (const [index, time] of times.entries()) {
+    while ((times[first] ?? time) <= time - length) first++;
     most = Math.max(most, index + 1 - first);
   }
-  return rate + most;
+  return most;
 }
 
 /** Returns the mild form of a harsh run, with enough voters. Undefined if it has no other form. */

@@ -4,7 +4,7 @@ import { seedsFrom } from "../plan/plan.ts";
 import { type Pool, type Trial, type TrialOptions } from "../pool/pool.ts";
 import { type RunSpec } from "../spec.ts";
 import { type Failure } from "../workloads/failure.ts";
-import { failuresIn, isSameFailure } from "./classify.ts";
+import { isSameFailure, shows } from "./classify.ts";
 import { QUICK_RECOVERY_SECONDS } from "./recovery.ts";
 import { dependsOnSpeed, suspectsIn } from "./suspects.ts";
 
@@ -134,10 +134,8 @@ async function tryInRealTime(
   );
   if (reproduced.signal.aborted) return "reproduced";
   // A failure that recurs with an excuse supports neither claim.
-  const isClean = (result: Rerun | undefined): boolean =>
-    result !== undefined &&
-    !failuresIn(result.trial).some((other) => isSameFailure(failure, other));
-  return reruns.every(isClean) ? "not-reproduced" : undefined;
+  const areClean = reruns.every((result) => result !== undefined && !shows(result.trial, failure));
+  return areClean ? "not-reproduced" : undefined;
 }
 
 /** A seed does not determine a real-time run, so half of the runs keep the one known to fail. */

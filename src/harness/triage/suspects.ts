@@ -10,7 +10,7 @@ import { failuresIn, isTimeout, toUnavailability } from "./classify.ts";
 import { FAILED_FINAL_READ, type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
-import { isAbout } from "./hangs.ts";
+import { isAbout, tellingCalls } from "./hangs.ts";
 import { findUnanswered } from "./lost.ts";
 import { isMild, withMissingNode } from "./mild.ts";
 import { FULL_RECOVERY_SECONDS } from "./recovery.ts";
@@ -41,7 +41,7 @@ export function suspectsIn(
     // The nodes themselves cause the overload in a storm.
     if (describeStormCause(outcome.storm, calls) !== undefined) return false;
     // Confirmation finds out whether a silence lasts.
-    if (failure.type === "no-reply" && isSilent(calls, timeouts, failure)) return false;
+    if (failure.type === "no-reply" && isSilent(spec, calls, timeouts, failure)) return false;
     if (failure.silence !== undefined) return true;
     if (failure.type === "unanswered" && mayHaveMissedLeader(spec, calls)) return true;
     return !isMild(trial, base, maxRate);
@@ -141,19 +141,30 @@ function mayHaveMissedLeader(
 }
 
 /** A node that replies late, or answers one of its final reads, is slow rather than silent. */
-function isSilent(calls: readonly Call[], timeouts: readonly Timeout[], hang: Failure): boolean {
-  const answersFinal = (call: Call): boolean =>
-    call.invocation.isFinal === true && call.node === hang.node && !hasTimedOut(call);
-  return (
-    !hasRepliedSince(timeouts, hang) && (hang.silence !== undefined || !calls.some(answersFinal))
-  );
+function isSilent(
+  { workload }: TestOptions,
+  calls: readonly Call[],
+  timeouts: readonly Timeout[],
+  hang: Failure,
+): boolean {
+  const finals = calls.filter(({ invocation, node }) => invocation.isFinal && node === hang.node);
+  const answersFinal =
+    hang.silence === undefined && !tellingCalls(workload, finals).every(hasTimedOut);
+  return !answersFinal && !endsWithReply(timeouts, hang);
 }
 
-/** True if a request that the hang is about had a late reply. By default, after the cited timeout. */
+/** True if a late reply came after the hang had shown, and after the last request that it is about. */
+export function endsWithReply(timeouts: readonly Timeout[], hang: Failure): boolean {
+  const last = timeouts.findLast(({ call }) => isAbout(hang, call.node, call.invocation.f));
+  const shownNs = citedTimeout(timeouts, hang)?.completion.timeNs ?? Infinity;
+  return hasRepliedSince(timeouts, hang, Math.max(shownNs, last?.call.invocation.timeNs ?? 0));
+}
+
+/** True if a request that the hang is about had a late reply at or after `sinceNs`. */
 export function hasRepliedSince(
   timeouts: readonly Timeout[],
   hang: Failure,
-  sinceNs: number = citedTimeout(timeouts, hang)?.completion.timeNs ?? Infinity,
+  sinceNs: number,
 ): boolean {
   return timeouts.some(
     ({ call, replyNs = -Infinity }) =>

@@ -70,13 +70,13 @@ export async function waitInCopies(
 }
 
 /**
- * Real time allows only a short wait for convergence. Returns the recovery period that cures the
- * failure in virtual time, if the nodes are as far behind there after that short wait.
+ * Real time allows only a short wait for convergence. If the nodes are as far behind after that wait
+ * in virtual time, returns what the long wait there shows, and its recovery period.
  */
-export async function findVirtualCure(
+export async function waitInVirtualTime(
   sighting: Sighting,
   context: RerunContext,
-): Promise<number | undefined> {
+): Promise<{ readonly wait: WaitResult; readonly seconds: number } | undefined> {
   const { trial, failure } = sighting;
   const { pool, base } = context;
   if (trial.spec.clock === "virtual" || pool.clock === "real") return undefined;
@@ -87,7 +87,7 @@ export async function findVirtualCure(
   const same = await rerun(spec, failure, context, options);
   if (same?.hasFailed !== true || same.trial.spec.clock === "real") return undefined;
   const wait = await recoverLonger(spec, failure, context, options);
-  return wait === "recovered" ? withLongRecovery(spec, false).recoverySeconds : undefined;
+  return { wait, seconds: withLongRecovery(spec, false).recoverySeconds };
 }
 
 async function recoverLonger(

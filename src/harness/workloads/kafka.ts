@@ -89,6 +89,8 @@ export const KAFKA: Workload = {
     '100ms ask n0 {"type":"send","key":"a","msg":7}; 600ms ask LAST {"type":"poll","offsets":{"a":0}}',
   operations: ["send", "poll", "assign", "crash"],
   sendsNoRequest: ({ f, isFinal }) => f === "crash" || (f === "assign" && isFinal === true),
+  // After a timeout a client has no keys, so its polls are empty and commit nothing.
+  isTrivialRead: (call) => call.invocation.f === "poll" && call.type === "ok" && !hasMessages(call),
   makeGenerator: makeKafkaGenerator,
   invocationFor({ type, key, msg, offsets }) {
     if (type === "send" && INTEGER.includes(msg)) return send(`${key}`, Number(msg));

@@ -9,7 +9,7 @@ import { type NodeFactory } from "../../../src/harness/clusters/in-process/clust
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
 import { judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
 import { reproduceShrunk } from "../../../src/harness/fuzz/reproduce.ts";
-import { type Pool, type Trial } from "../../../src/harness/pool/pool.ts";
+import { type Pool, type Trial, type TrialOptions } from "../../../src/harness/pool/pool.ts";
 import { shrink } from "../../../src/harness/shrink/shrink.ts";
 import { type ClockKind, type RunSpec } from "../../../src/harness/spec.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
@@ -124,6 +124,15 @@ test.each([
     expect(Math.max(...realRecoveries)).toBeLessThanOrEqual(20);
   },
 );
+
+test("a loss that real time shows once is confirmed if it lasts in virtual time", async () => {
+  let count = 0;
+  const choose = ({ isRealTime }: TrialOptions) =>
+    gossipingSet(isRealTime && count++ > 0 ? 100 : 400_000);
+  const pool = inProcessPool(choose, { hasRealTime: true });
+  const { finding } = await judge({ ...ADD, recoverySeconds: 5 }, pool, NEVER_ABORTED);
+  expect(finding?.status).toBe("confirmed");
+});
 
 describe.each([...CLOCKS])("in %s time", (clock) => {
   test("a check of the final reads that more time satisfies is slow convergence", async () => {

@@ -62,18 +62,26 @@ const chatsAndLoses = counting((node, count) => {
   return count === 1 ? NEVER : sleep(node, 0);
 });
 
+const chatsAndWorks = counting((node, count) => {
+  if (count === 1) node.every(500, () => void callService(node, 1));
+  return callService(node, count === 1 ? 15 : 0);
+});
+
 const takesTurns: NodeFactory = (host) => {
   let turn = Promise.resolve();
   return withholding((node) => (turn = turn.then(() => sleep(node, 3000))))(host);
 };
 
-const needsVoters: NodeFactory = (host) => {
-  const voter = new Node(host);
-  voter.on("write", (request) => {
-    if (voter.nodeIds.length > 1) voter.reply(request, { type: "write_ok" });
-  });
-  return voter;
-};
+/** A lin-kv node that acknowledges writes only in a cluster of at least this size. */
+function writing(minNodeCount: number): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    node.on("write", (request) => {
+      if (node.nodeIds.length >= minNodeCount) node.reply(request, { type: "write_ok" });
+    });
+    return node;
+  };
+}
 
 describe("under total availability, in a harsh run", () => {
   const AVAILABLE = "-w unique-ids --node-count 1 --availability total";
@@ -83,6 +91,7 @@ describe("under total availability, in a harsh run", () => {
     ["loses the first of two requests", losesFirst, true, []],
     ["loses the last, which also looks like a silence", losesLast, true, []],
     ["loses one while it sends periodic messages", chatsAndLoses, true, []],
+    ["is still at work, and has a heartbeat of the same type", chatsAndWorks, false, []],
     ["is killed before it can reply", losesFirst, false, ["1s kill n0"]],
     ["is behind with a queue", takesTurns, false, []],
     ["is still at work on it", counting((node, n) => callService(node, n > 1 ? 0 : 15)), false, []],
@@ -96,12 +105,27 @@ describe("under total availability, in a harsh run", () => {
     ]);
   });
 
+  test("a slow reply does not excuse a request that is lost after the node has caught up", async () => {
+    const node = counting((own, count) =>
+      count === 3 ? NEVER : sleep(own, count === 1 ? 3000 : 0),
+    );
+    const steps = ["0s", "4s", "5s", "5s"].map((time) => GENERATE.replace("0s", time));
+    const spec = scripted(`${AVAILABLE} --latency 200 --time-limit 5`, ...steps);
+    const { finding } = await judge(
+      spec,
+      inProcessPool(() => node),
+      NEVER_ABORTED,
+      { base },
+    );
+    expect(finding?.failure.isLost).toBe(true);
+  });
+
   test("a request is not lost on fewer voters than the test has", async () => {
     const options = "-w lin-kv --availability total --node-count";
     const write = '0s ask n0 {"type":"write","key":0,"value":1}';
     const judged = await judge(
       scripted(`${options} 1`, write),
-      inProcessPool(() => needsVoters),
+      inProcessPool(() => writing(2)),
       NEVER_ABORTED,
       {
         base: parseSpec(`${options} 3`),
@@ -143,6 +167,20 @@ function tell(node: Node, peer: string, value: unknown): Promise<unknown> {
 const waitsForPeers = broadcasting(async () => {});
 const blocksAfterOne = broadcasting(async (_, count) => count > 1 && NEVER);
 
+const blocksLater: NodeFactory = (host) =>
+  broadcasting(async () => host.now() > 9000 && NEVER)(host);
+
+function neverCommits(host: Host): Node {
+  const node = new Node(host);
+  node.on("send", (request) => node.reply(request, { type: "send_ok", offset: 0 }));
+  node.on("poll", (request) => {
+    const msgs = "0" in (request.body["offsets"] as object) ? { 0: [[0, 1]] } : {};
+    node.reply(request, { type: "poll_ok", msgs });
+  });
+  node.on("commit_offsets", () => {});
+  return node;
+}
+
 async function headline(spec: RunSpec, node: NodeFactory): Promise<string> {
   return withFailureNamed(await runTrial(spec, node)).summary.headline;
 }
@@ -167,6 +205,31 @@ describe("one type of request", () => {
       node: "n0",
       silence: { f: "broadcast" },
     });
+  });
+
+  test("that blocks for good only after a long fault is a hang", async () => {
+    const spec = { ...PARTITIONED, timeLimitSeconds: 10 };
+    const { finding } = await judge(
+      spec,
+      inProcessPool(() => blocksLater),
+      NEVER_ABORTED,
+    );
+    expect(finding?.failure.title).toBe("hang");
+  });
+
+  test("that blocks is a hang, although it is only the commit of a kafka poll", async () => {
+    const base = parseSpec("--challenge 5a");
+    const spec = scripted(
+      "--challenge 5a --latency 10",
+      '0s ask n0 {"type":"send","key":"0","msg":1}',
+    );
+    const { finding } = await judge(
+      spec,
+      inProcessPool(() => neverCommits),
+      NEVER_ABORTED,
+      { base },
+    );
+    expect(finding?.failure.text).toBe("The final poll at n0 timed out");
   });
 
   test("is not silent at a node that leaves it to others", async () => {
@@ -199,6 +262,25 @@ describe("one type of request", () => {
       expect(replay.dismissedCount).toBe(replay.clocks.length);
     },
   );
+});
+
+test.each([
+  ["passes on a node that needs more voters", [writing(2)], true],
+  ["does not pass on a node that hangs with one seed", [writing(Infinity), writing(1)], false],
+])("a hang that was shrunk to one node %s", async (_, [first, later = first], passes) => {
+  const spec = scripted("-w lin-kv --node-count 1", '0s ask n0 {"type":"write","key":0,"value":1}');
+  const failure = { kind: "hang", type: "no-reply", title: "hang" } as const;
+  const saved = {
+    spec,
+    base: parseSpec("-w lin-kv --node-count 3"),
+    failure,
+    runCount: 1,
+    path: "",
+  };
+  let count = 0;
+  const pool = inProcessPool(() => (count++ === 0 ? first! : later!));
+  const { finding, undecided } = await replayFinding(saved, pool, NEVER_ABORTED);
+  expect([finding, undecided === undefined]).toEqual([undefined, passes]);
 });
 
 async function search(args: string, pool: Pool) {
