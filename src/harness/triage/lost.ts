@@ -64,18 +64,12 @@ export function withoutBusy(trial: Trial, calls: readonly Call[]): readonly Call
   const sent = recording.events.filter(
     ({ type, src, dest }) => type === "send" && !isClient(src) && !isClient(dest),
   );
-  const streams = [...Map.groupBy(sent, ({ content }) => content["type"]).values()].map(
-    (events) => {
-      const timesNs = events.map(({ timeMs }) => historyTimeNs(trial, timeMs));
-      return {
-        timesNs,
-        idleCount: peakCount(
-          timesNs.filter((ns) => ns > idleNs),
-          windowNs,
-        ),
-      };
-    },
-  );
+  const byType = Map.groupBy(sent, ({ content }) => content["type"]);
+  const streams = [...byType.values()].map((events) => {
+    const timesNs = events.map(({ timeMs }) => historyTimeNs(trial, timeMs));
+    const idle = timesNs.filter((ns) => ns > idleNs);
+    return { timesNs, idleCount: peakCount(idle, windowNs) };
+  });
   return calls.filter(({ completion: { timeNs: endNs } }) =>
     streams.every(
       ({ timesNs, idleCount }) =>
