@@ -89,6 +89,8 @@ const SMALL_RUN_OPERATIONS = 100;
  * fault, and in larger Raft findings those runs were better spent on other cuts.
  */
 const MAX_AIMED_OPERATIONS = 32;
+/** For a hang, this many guesses are also tried with the recorded recovery period. */
+const IDLE_GUESS_COUNT = 2;
 /** A plan with at most this many operations is often minimal already. */
 const TINY_PLAN_OPERATIONS = 3;
 
@@ -152,7 +154,7 @@ class Search<Run extends Trial, Status> {
 
   /**
    * Yields the plans that may reproduce the failure: tiny generic plans, then excerpts of the
-   * recorded run, then the whole run. Only the whole run uses `wholeRecoverySeconds`.
+   * recorded run, then the whole run. The last ones use `wholeRecoverySeconds`.
    */
   *#startingPoints(recoverySeconds: number, wholeRecoverySeconds: number): Generator<Plan> {
     const { recorded, failures, calls } = this.#options;
@@ -163,6 +165,11 @@ class Search<Run extends Trial, Status> {
     }
     for (const plan of excerpts(recorded, failures, calls))
       yield withOptions(plan, { recoverySeconds });
+    // A hang may begin only after a short recovery period would have ended.
+    if (failures[0]?.kind === "hang" && recoverySeconds < wholeRecoverySeconds) {
+      for (const plan of guesses(recorded, this.#options.isVirtual()).slice(0, IDLE_GUESS_COUNT))
+        yield withOptions(plan, { recoverySeconds: wholeRecoverySeconds });
+    }
     const whole = withOptions(recorded, { recoverySeconds: wholeRecoverySeconds });
     yield whole;
     // Retry the whole run with new seeds. A small run gets more retries, because its failure

@@ -11,7 +11,7 @@ import { getWorkload } from "../workloads/index.ts";
 import { isTimeout } from "./classify.ts";
 import { EXTENSION_SECONDS } from "./extend.ts";
 import { withCalm } from "./mild.ts";
-import { FULL_RECOVERY_SECONDS, withLongRecovery } from "./recovery.ts";
+import { FULL_RECOVERY_SECONDS, withLongRecovery, withQuickRecovery } from "./recovery.ts";
 import {
   canOverlap,
   needsRealTime,
@@ -269,7 +269,11 @@ async function recursAlone(suspect: Suspect, context: RerunContext): Promise<boo
     const wait = await waitLonger(suspect, context, options);
     return wait && wait === "persisted";
   }
-  return (await rerun(withCalm(spec, context.base), failure, context, options))?.hasFailed;
+  // The wait has shown that more time does not help, so a quick failure is enough. A pass is not.
+  const full = withCalm(spec, context.base);
+  const quick = withQuickRecovery(full);
+  if (quick && (await rerun(quick, failure, context, options))?.hasFailed) return true;
+  return (await rerun(full, failure, context, options))?.hasFailed;
 }
 
 /** How many times the nodes are started, to tell a race from a node that can never start. */

@@ -29,6 +29,12 @@ export function withLongRecovery(run: RunSpec, isRealTime: boolean): RunSpec {
   return { ...run, recoverySeconds };
 }
 
+/** Returns the same run with a quick recovery period, unless that would be no shorter. */
+export function withQuickRecovery(run: RunSpec): RunSpec | undefined {
+  const isShorter = hasFinalPhase(run.workload) && run.recoverySeconds > QUICK_RECOVERY_SECONDS;
+  return isShorter ? { ...run, recoverySeconds: QUICK_RECOVERY_SECONDS } : undefined;
+}
+
 /** True if the run already has the long recovery period of a run of `base`. */
 export function hasLongRecovery(run: RunSpec, { recoverySeconds }: RunSpec): boolean {
   const long = withLongRecovery({ ...run, recoverySeconds }, run.clock === "real");

@@ -5,7 +5,7 @@ import { type Pool, type Trial, type TrialOptions } from "../pool/pool.ts";
 import { type RunSpec } from "../spec.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { isSameFailure, shows } from "./classify.ts";
-import { QUICK_RECOVERY_SECONDS } from "./recovery.ts";
+import { withQuickRecovery } from "./recovery.ts";
 import { dependsOnSpeed, suspectsIn } from "./suspects.ts";
 
 export interface RerunContext {
@@ -104,14 +104,8 @@ export async function rerunInRealTime(
   if (trial.spec.clock === "real" || !context.pool.hasRealTime) return undefined;
   if (isConfirmed && dependsOnSpeed(failure)) return "reproduced";
   // Virtual time has shown that waiting does not bring the value, so a quick failure is enough.
-  if (
-    isConfirmed &&
-    failure.kind === "missing" &&
-    trial.spec.recoverySeconds > QUICK_RECOVERY_SECONDS
-  ) {
-    const quick = { ...trial.spec, recoverySeconds: QUICK_RECOVERY_SECONDS };
-    if ((await tryInRealTime(quick, failure, context)) === "reproduced") return "reproduced";
-  }
+  const quick = isConfirmed && failure.kind === "missing" && withQuickRecovery(trial.spec);
+  if (quick && (await tryInRealTime(quick, failure, context)) === "reproduced") return "reproduced";
   return tryInRealTime(trial.spec, failure, context);
 }
 
