@@ -104,17 +104,15 @@ function silentType(
 /** Returns a silence if none of the tails is empty. The first request of each is at fault. */
 function toSilence({ stats, faults }: Verdict, tails: readonly Tail[], f?: string): Failure[] {
   const firsts = tails.flatMap((tail) => tail.slice(0, 1)).toSorted(byInvocation);
-  const [first, last] = [firsts[0], firsts.at(-1)];
-  if (first === undefined || last === undefined || firsts.length < tails.length) return [];
-  const node = firsts.length === 1 ? formatNode(last.node) : undefined;
+  const [first] = firsts;
+  if (first === undefined || firsts.length < tails.length) return [];
+  const node = firsts.length === 1 ? formatNode(first.node) : undefined;
   const names = formatNodes(firsts.map((call) => call.node).toSorted(compareNodes));
   const timeouts = tails.flat();
-  const count = pluralize(timeouts.length, "timeout");
+  const requests = `${f === undefined ? "" : `${f} `}request${timeouts.length === 1 ? "" : "s"}`;
   const text =
-    f === undefined
-      ? `${names} stopped replying by ${formatSeconds(last.invocation.timeNs)} s (${count})`
-      : `The last ${f} ${timeouts.length === 1 ? "request" : "requests"} to ${names} timed out ` +
-        `(${count} from ${formatSeconds(first.invocation.timeNs)} s on)`;
+    `The last ${requests} to ${names} timed out ` +
+    `(${pluralize(timeouts.length, "timeout")} from ${formatSeconds(first.invocation.timeNs)} s on)`;
   const isUnderFaults = timeouts.every((call) => faults.some((fault) => overlaps(fault, call)));
   const unsuccessful = operationsWithoutSuccess(stats);
   const isOverlooked = !timeouts.some(({ invocation }) => unsuccessful.includes(invocation.f));

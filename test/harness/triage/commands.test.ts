@@ -78,7 +78,7 @@ test("a silence that ends is named as possible by a test, and is not shrunk", as
   const args = `${LIN_KV} --rate 30 --seed 1`;
   const { summary } = withFailureNamed(await runTrial(parseSpec(args), node));
   expect(summary.headline).toStartWith(
-    "Valid by Maelstrom's rules: possible hang. n0, n1, n2 stopped replying",
+    "Valid by Maelstrom's rules: possible hang. The last requests to n0, n1, n2 timed out",
   );
   expect(await shrinkInProcess(args, node)).toMatchObject({
     text: expect.stringContaining("the nodes replied again"),
