@@ -7,3 +7,9 @@ export function parseSpec(args: string | readonly string[]): RunSpec {
   if (command === undefined) throw new Error("Unexpected --help");
   return command.spec;
 }
+
+/** A short run in virtual time that consists of these scenario steps. */
+export function scriptedSpec(args: string, ...steps: readonly string[]): RunSpec {
+  const options = `--virtual --rate 0 --time-limit 2 --seed 1 ${args}`.split(" ");
+  return parseSpec([...options, "--scenario", steps.join("; ")]);
+}

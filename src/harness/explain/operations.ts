@@ -18,10 +18,10 @@ export interface LinkedRun extends LinkedCalls {
 
 export function linkRun(trial: Trial, failure: Failure): LinkedRun {
   const exchanges = findExchanges(trial.recording.events);
-  const { calls, requests } = linkCalls(trial, exchanges);
-  const lookUp = makeCallLookup(calls);
+  const linked = linkCalls(trial, exchanges);
+  const lookUp = makeCallLookup(linked.calls);
   const cited = { atFault: lookUp(failure.atFault), proof: lookUp(failure.proof) };
-  return { trial, failure, calls, exchanges, requests, ...cited };
+  return { trial, failure, exchanges, ...linked, ...cited };
 }
 
 /** The recorded requests of the calls that the failure cites, those at fault first. */

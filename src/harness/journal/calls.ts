@@ -1,6 +1,5 @@
 /** Links the operations in a run's history to its journal. */
 
-import { isClient } from "../../node/message.ts";
 import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
 import { type Trial } from "../pool/pool.ts";
 import { getWorkload } from "../workloads/index.ts";
@@ -10,6 +9,8 @@ export interface LinkedCalls {
   /** The calls that sent a request, in invocation order. */
   readonly calls: readonly Call[];
   readonly requests: ReadonlyMap<Call, Exchange>;
+  /** For each call that timed out, the request that did. That is its last, if it sent several. */
+  readonly timedOut: ReadonlyMap<Call, Exchange>;
 }
 
 export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedCalls {
@@ -18,7 +19,17 @@ export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedC
   const calls = pairCalls(trial.history, nodes, concurrency)
     .filter(({ invocation }) => !sendsNoRequest?.(invocation))
     .toSorted((a, b) => a.invocation.index - b.invocation.index);
-  return { calls, requests: findRequests(trial, calls, exchanges) };
+  const own = exchanges.filter(({ isFromClient }) => isFromClient);
+  const requests = findRequests(trial, calls, own);
+  const byClient = Map.groupBy(own, ({ request }) => request.src);
+  const timedOut = new Map<Call, Exchange>();
+  for (const [call, first] of requests.entries().filter(([one]) => hasTimedOut(one))) {
+    const last = byClient
+      .get(first.request.src)
+      ?.findLast(({ request }) => historyTimeNs(trial, request.timeMs) < call.completion.timeNs);
+    timedOut.set(call, last ?? first);
+  }
+  return { calls, requests, timedOut };
 }
 
 /** Converts a time in the journal to one in the history, rounding it as the history does. */
@@ -42,7 +53,7 @@ function findRequests(
 ): ReadonlyMap<Call, Exchange> {
   const { messageTypes } = getWorkload(trial.spec.workload).requests;
   const stacks = Map.groupBy(
-    exchanges.filter(({ request }) => isClient(request.src)).toReversed(),
+    exchanges.toReversed(),
     ({ request }) => `${request.dest} ${request.content["type"]}`,
   );
   const requests = new Map<Call, Exchange>();

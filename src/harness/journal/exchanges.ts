@@ -1,6 +1,7 @@
 /** Pairs the requests in a run's journal with their replies, and records the fate of each. */
 
 import { isClient } from "../../node/message.ts";
+import { OpenRequests } from "../run/client-requests.ts";
 import { type PacketContent } from "../run/network.ts";
 import { type NetworkEvent } from "../run/recording.ts";
 import { withExactNumbers } from "../run/wire.ts";
@@ -19,9 +20,11 @@ export interface Message extends NetworkEvent {
 export interface Exchange {
   readonly request: Message;
   reply?: Message;
+  /** True for a client's own request, as opposed to a copy that a node forwarded under its name. */
+  isFromClient?: boolean;
 }
 
-/** The delivered requests that a reply with a given `in_reply_to` could be answering. */
+/** The delivered requests between nodes that a given `in_reply_to` could be answering. */
 interface Candidates {
   /** Undefined if there are several, because their sender reused a `msg_id`. */
   readonly only: Exchange | undefined;
@@ -37,15 +40,20 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
   const messages = new Map<number, Message>();
   const exchanges = new Map<number, Exchange>();
   const open = new Map<string, Candidates>();
+  const fromClients = new OpenRequests<Exchange>();
 
   function onSend(message: Message): void {
     messages.set(message.id, message);
     const key = replyKey(message.dest, message.src, message.content["in_reply_to"]);
     const candidates = key === undefined ? undefined : open.get(key);
     if (key !== undefined && candidates && --candidates.unanswered === 0) open.delete(key);
-    const answered = candidates?.only;
+    const answered = candidates?.only ?? fromClients.close(message);
     if (answered !== undefined && answered.reply === undefined) answered.reply = message;
-    else exchanges.set(message.id, { request: message });
+    else {
+      const exchange: Exchange = { request: message };
+      exchange.isFromClient = fromClients.open(message, exchange);
+      exchanges.set(message.id, exchange);
+    }
   }
 
   function onDelivery({ id, src, dest, content }: Message): void {
@@ -69,10 +77,10 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
   return [...exchanges.values()];
 }
 
-/** A client accepts a reply from any node, so its key leaves out the responder. */
+/** Identifies a request between nodes. */
 function replyKey(requester: string, responder: string, id: unknown): string | undefined {
-  if (id === undefined || id === null) return undefined;
-  return `${requester} ${isClient(requester) ? "" : responder} ${JSON.stringify(id)}`;
+  if (id === undefined || id === null || isClient(requester)) return undefined;
+  return `${requester} ${responder} ${JSON.stringify(id)}`;
 }
 
 /** True if `message` was sent by the receiver of `request`, while it owed a reply. */

@@ -15,15 +15,9 @@ export interface Timeout {
 
 /** Returns the timeouts in invocation order. */
 export function findTimeouts(trial: Trial): readonly Timeout[] {
-  const exchanges = clientExchanges(trial);
-  const { calls, requests } = linkCalls(trial, exchanges);
-  const byClient = Map.groupBy(exchanges, ({ request }) => request.src);
+  const { calls, timedOut } = linkCalls(trial, clientExchanges(trial));
   return calls.filter(hasTimedOut).map((call) => {
-    // A call may send several requests in turn, and then it is the last one that timed out.
-    const own = byClient.get(requests.get(call)?.request.src ?? "");
-    const reply = own?.findLast(
-      ({ request }) => historyTimeNs(trial, request.timeMs) < call.completion.timeNs,
-    )?.reply;
+    const reply = timedOut.get(call)?.reply;
     return { call, replyNs: reply && historyTimeNs(trial, reply.timeMs) };
   });
 }

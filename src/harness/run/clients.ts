@@ -15,6 +15,7 @@ import {
   SharedVector,
 } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
+import { answeredId } from "./client-requests.ts";
 import { type Incidents } from "./incidents.ts";
 import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { describeOutput, excerpt, formatList } from "../history/text.ts";
@@ -153,17 +154,16 @@ export class Client {
     this.#settle?.();
   }
 
-  #receive({ src, body, content }: Packet): void {
+  #receive(packet: Packet): void {
+    const { src, body, content } = packet;
     const reply = withExactNumbers(content, body);
-    const inReplyTo = reply["in_reply_to"];
-    if (inReplyTo === this.#msgId) this.#settle?.(reply);
+    const id = answeredId(packet);
+    if (id === this.#msgId) this.#settle?.(reply);
     // Late and duplicate replies to this client's own requests are dropped silently.
-    const isKnownId =
-      Number.isInteger(inReplyTo) && Number(inReplyTo) > 0 && Number(inReplyTo) <= this.#msgId;
-    if (isKnownId) return;
+    if (id !== undefined && id > 0 && id <= this.#msgId) return;
     const line = excerpt(formatLine(src, this.#name, body));
     const { incidents } = this.#context;
-    const { type } = reply;
+    const { type, in_reply_to: inReplyTo } = reply;
     if (typeof type === "string" && !this.#replyTypes.has(type)) {
       this.#firstStray ??= line;
       const text =

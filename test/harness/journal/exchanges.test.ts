@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { findExchanges } from "../../../src/harness/journal/exchanges.ts";
 import { deliver, type Sent } from "../explain/journal.ts";
 
@@ -43,4 +43,29 @@ test("lists a second reply apart", () => {
 
 test("pairs a client's request with a reply from another node, as the client does", () => {
   expect(pair(["c1", "n0", { msg_id: 1 }], ["n1", "c1", { in_reply_to: 1 }])).toEqual([[0, 1]]);
+});
+
+describe("a client's request", () => {
+  const ASKED: Sent = ["c1", "n0", { msg_id: 1 }];
+  const FORWARDED: Sent = ["c1", "n1", { msg_id: 1 }];
+  const ANSWER: Sent = ["n1", "c1", { in_reply_to: 1 }];
+
+  test.each<[string, Sent[], number[][]]>([
+    ["to another node", [ASKED, FORWARDED, ANSWER], [[0, 2], [1]]],
+    ["to the same node", [ASKED, ASKED, ANSWER], [[0, 2], [1]]],
+    ["after the reply", [ASKED, ANSWER, FORWARDED, ANSWER], [[0, 1], [2], [3]]],
+  ])("gets the reply, although it was forwarded %s", (_, messages, expected) => {
+    expect(pair(...messages)).toEqual(expected);
+  });
+
+  test("is not taken for a copy because a node has used its msg_id", () => {
+    expect(
+      pair(
+        ASKED,
+        ["c1", "n1", { msg_id: 2 }],
+        ["c1", "n0", { msg_id: 2 }],
+        ["n0", "c1", { in_reply_to: 2 }],
+      ),
+    ).toEqual([[0], [1], [2, 3]]);
+  });
 });

@@ -13,12 +13,7 @@ import { type RunSpec } from "../../../src/harness/spec.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { withFailureNamed } from "../../../src/harness/triage/naming.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
-import { parseSpec } from "../../support/spec.ts";
-
-function scripted(args: string, ...steps: readonly string[]): RunSpec {
-  const options = `--virtual --rate 0 --time-limit 2 --seed 1 ${args}`.split(" ");
-  return parseSpec([...options, "--scenario", steps.join("; ")]);
-}
+import { parseSpec, scriptedSpec } from "../../support/spec.ts";
 
 const GENERATE = '0s ask n0 {"type":"generate"}';
 
@@ -96,7 +91,7 @@ describe("under total availability, in a harsh run", () => {
     ["is behind with a queue", takesTurns, false, []],
     ["is still at work on it", counting((node, n) => callService(node, n > 1 ? 0 : 15)), false, []],
   ])("a node that %s", async (_, node, isLost, faults) => {
-    const spec = scripted(`${AVAILABLE} --latency 200`, GENERATE, GENERATE, ...faults);
+    const spec = scriptedSpec(`${AVAILABLE} --latency 200`, GENERATE, GENERATE, ...faults);
     const pool = inProcessPool(() => node);
     const { finding, undecided } = await judge(spec, pool, NEVER_ABORTED, { base });
     expect([finding?.failure.title, undecided]).toEqual([
@@ -110,7 +105,7 @@ describe("under total availability, in a harsh run", () => {
       count === 3 ? NEVER : sleep(own, count === 1 ? 3000 : 0),
     );
     const steps = ["0s", "4s", "5s", "5s"].map((time) => GENERATE.replace("0s", time));
-    const spec = scripted(`${AVAILABLE} --latency 200 --time-limit 5`, ...steps);
+    const spec = scriptedSpec(`${AVAILABLE} --latency 200 --time-limit 5`, ...steps);
     const { finding } = await judge(
       spec,
       inProcessPool(() => node),
@@ -124,7 +119,7 @@ describe("under total availability, in a harsh run", () => {
     const options = "-w lin-kv --availability total --node-count";
     const write = '0s ask n0 {"type":"write","key":0,"value":1}';
     const judged = await judge(
-      scripted(`${options} 1`, write),
+      scriptedSpec(`${options} 1`, write),
       inProcessPool(() => writing(2)),
       NEVER_ABORTED,
       {
@@ -187,8 +182,8 @@ async function headline(spec: RunSpec, node: NodeFactory): Promise<string> {
 
 describe("one type of request", () => {
   const TWO = ["0s broadcast 0 at n0", "1s broadcast 1 at n0"];
-  const PLAIN = scripted("--node-count 2", ...TWO);
-  const PARTITIONED = scripted("--node-count 2", "500ms isolate n0", ...TWO);
+  const PLAIN = scriptedSpec("--node-count 2", ...TWO);
+  const PARTITIONED = scriptedSpec("--node-count 2", "500ms isolate n0", ...TWO);
 
   test("that blocks is named by a test, unless it timed out only during a fault", async () => {
     expect(await headline(PLAIN, blocksAfterOne)).toStartWith(
@@ -219,7 +214,7 @@ describe("one type of request", () => {
 
   test("that blocks is a hang, although it is only the commit of a kafka poll", async () => {
     const base = parseSpec("--challenge 5a");
-    const spec = scripted(
+    const spec = scriptedSpec(
       "--challenge 5a --latency 10",
       '0s ask n0 {"type":"send","key":"0","msg":1}',
     );
@@ -235,9 +230,9 @@ describe("one type of request", () => {
   test("is not silent at a node that leaves it to others", async () => {
     const node = broadcasting(async ({ id }) => id === "n1" && NEVER);
     const steps = ["0s broadcast 0 at n0", "1s broadcast 1 at n1"];
-    expect(failuresIn(await runTrial(scripted("--node-count 2", ...steps), node))).toEqual([]);
+    expect(failuresIn(await runTrial(scriptedSpec("--node-count 2", ...steps), node))).toEqual([]);
     // If it was the only node to be asked, the others are asked before it counts.
-    const alone = scripted("--node-count 2", ...steps.slice(1));
+    const alone = scriptedSpec("--node-count 2", ...steps.slice(1));
     expect(
       await judge(
         alone,
@@ -268,7 +263,10 @@ test.each([
   ["passes on a node that needs more voters", [writing(2)], true],
   ["does not pass on a node that hangs with one seed", [writing(Infinity), writing(1)], false],
 ])("a hang that was shrunk to one node %s", async (_, [first, later = first], passes) => {
-  const spec = scripted("-w lin-kv --node-count 1", '0s ask n0 {"type":"write","key":0,"value":1}');
+  const spec = scriptedSpec(
+    "-w lin-kv --node-count 1",
+    '0s ask n0 {"type":"write","key":0,"value":1}',
+  );
   const failure = { kind: "hang", type: "no-reply", title: "hang" } as const;
   const saved = {
     spec,
