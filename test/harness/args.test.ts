@@ -94,7 +94,10 @@ const FIELDS: {
   oneWayGroups: someOf(GROUP_KINDS),
   lossProbability: between(0, 1),
   duplicateProbability: between(0, 1),
-  availability: fc.oneof(fc.constant("total"), between(0, 1)),
+  availability: fc.oneof(
+    fc.constant("total"),
+    between(0, 1).filter((goal) => goal < 1),
+  ),
   isDurable: fc.boolean(),
   isFaithful: fc.boolean(),
   hasJitter: fc.boolean(),

@@ -59,9 +59,11 @@ export const boundedCount: Parser<number> = integer(1, MAX_COUNT);
  */
 const MIN_INTERVAL_SECONDS = 0.001;
 
-/** Parses `total` or a fraction between 0 and 1. */
-export const availability: Parser<AvailabilityGoal> = (option, input) =>
-  input === "total" ? input : number(0, 1, "fraction", ' or "total"')(option, input);
+/** Parses `total` or a fraction between 0 and 1. The fraction 1 means `total`. */
+export const availability: Parser<AvailabilityGoal> = (option, input) => {
+  const goal = input === "total" ? 1 : number(0, 1, "fraction", ' or "total"')(option, input);
+  return goal === 1 ? "total" : goal;
+};
 
 export const AVAILABILITY_HELP =
   'fraction of operations that must succeed, such as 0.99, or "total" for all of them';

@@ -44,6 +44,18 @@ test.each([
   expect(excludingOption(finding, given(second))).toBe(name);
 });
 
+test("a finding that was saved with --availability 1 requires total availability", () => {
+  const finding = parseFinding(`eddy finding 1
+    failure: unavailable
+    kind: availability timeout
+    found with: --challenge 6c --availability 1
+    runs: 1
+    -w txn-rw-register --availability 1 --seed 1
+    end`);
+  expect([finding.spec.availability, finding.base.availability]).toEqual(["total", "total"]);
+  expect(excludingOption(finding, given("--availability total"))).toBeUndefined();
+});
+
 /** Each finding's path, the options that it was found with, its node count and its faults. */
 const SAVED = [
   ["g-counter/calm", "-w g-counter", 1, ""],

@@ -199,6 +199,8 @@ describe("options", () => {
   test('include --availability, which takes "total" or a fraction', () => {
     expect(parse("--availability", "total").availability).toBe("total");
     expect(parse("--availability", "0.9").availability).toBe(0.9);
+    for (const one of ["1", "1.0", "100%"])
+      expect(parse("--availability", one).availability).toBe("total");
   });
 
   test("are not validated if --help is present", () => {
