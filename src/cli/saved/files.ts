@@ -127,11 +127,13 @@ export function loadFindings(
 }
 
 function listFiles(path: string): readonly string[] {
-  if (!statSync(path).isDirectory()) return [path];
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error(`${path} does not exist`);
+  if (!stats.isDirectory()) return [path];
   // A stored run has other text files.
   if (existsSync(join(path, "run.json"))) return [join(path, COPY_NAME)].filter(existsSync);
   return readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() || (entry.isFile() && entry.name.endsWith(".txt")))
+    .filter((entry) => entry.isDirectory() || (entry.isFile() && /\.txt$/iu.test(entry.name)))
     .map(({ name }) => join(path, name))
     .toSorted()
     .flatMap(listFiles);

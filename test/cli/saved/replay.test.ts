@@ -41,6 +41,12 @@ test("replays every finding in a directory, and stores and explains those that f
   expect(fixed.stdout).toEndWith("Valid: 1 of 1 replay passed.\nEverything looks good!\n");
 });
 
+test("reads the extension of a file in any letter case", async () => {
+  save("a.TXT", "safety phantom");
+  const { stdout } = await replay(". --virtual");
+  expect(stdout).toStartWith("Replayed a.TXT: passed");
+});
+
 test("with --virtual, replays a real-time finding in virtual time and says so", async () => {
   save("a.txt", "crash early-exit");
   const { stdout } = await replay("a.txt --virtual --test-count 2");
@@ -70,7 +76,7 @@ test("a signal ends a replay, which then has no verdict", async () => {
 
 test.each([
   [".", "has no saved findings"],
-  ["missing.txt", "missing.txt"],
+  ["missing.txt", "missing.txt does not exist"],
   [". --latency 5", "--latency cannot be used with --replay"],
 ])("rejects --replay %s", async (args, message) => {
   const { exitCode, stderr } = await replay(args);
