@@ -135,10 +135,10 @@ export class Jobs {
   }
 }
 
-function describeCause({ plan, cause, failure, failedCount, rerunCount }: Shrunk): string {
+function describeCause({ plan, cause, failure, isFlaky, failedCount, rerunCount }: Shrunk): string {
   const [symptom = ""] = failure.text.split("\n");
   const sentence = cause || toSentence(symptom.replace(/:$/u, ""), plan.options.nodes);
-  if (failedCount >= rerunCount) return sentence;
+  if (!isFlaky) return sentence;
   return `${sentence} The failure is flaky (${failedCount} of ${rerunCount} runs), so another seed may be needed.`;
 }
 

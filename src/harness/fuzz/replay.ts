@@ -94,8 +94,12 @@ async function judgeRuns(
   const waits = overlaps && mayNeedWait(spec, expected, base);
   const wait = waits ? waitInCopies(spec, expected, context) : undefined;
   const seeds = (isRealTime ? realTimeSeeds : seedsFrom)(spec.seed, runCount);
-  const runs = seeds.map((seed) =>
-    pool.run({ ...spec, seed }, context.signal, { isRealTime, isExclusive }),
+  const start = (seed: number): Promise<Trial | undefined> =>
+    pool.run({ ...spec, seed }, context.signal, { isRealTime, isExclusive });
+  // In real time, to which a pool may yet fall back, runs that share the processor hide a storm.
+  const alone = expected?.type === "overload" ? start(spec.seed) : undefined;
+  const runs = seeds.map((seed, index) =>
+    alone === undefined ? start(seed) : index === 0 ? alone : alone.then(() => start(seed)),
   );
   const started: Promise<unknown>[] = [Promise.allSettled([...runs, wait])];
   const examiner = new Examiner(expected, context);

@@ -60,6 +60,8 @@ export interface Shrunk {
   /** The plan was rerun `rerunCount` times with different seeds, and failed `failedCount` times. */
   readonly failedCount: number;
   readonly rerunCount: number;
+  /** True if those reruns show that the plan does not always fail. */
+  readonly isFlaky: boolean;
   readonly originalOperationCount: number;
   /**
    * Whether a failure that was found in virtual time also occurred in real time. Undefined if no
@@ -308,13 +310,20 @@ class Shrinker {
     const exceptions = trial.outcome.exceptions
       .slice(0, 1)
       .map((logged) => describeException(logged));
-    const reliability = [describeFailureRate(judged), realTime && REAL_TIME_TEXTS[realTime]];
+    // The reruns overlap, which hides a storm in real time.
+    const isHidden = failure.type === "overload" && trial.spec.clock === "real";
+    const isFlaky = failedCount < rerunCount && !isHidden;
+    const reliability = [
+      isFlaky && describeFailureRate(judged),
+      realTime && REAL_TIME_TEXTS[realTime],
+    ];
     return {
       plan,
       trial,
       failure,
       failedCount,
       rerunCount,
+      isFlaky,
       originalOperationCount,
       realTime,
       status,
@@ -406,7 +415,5 @@ function describeFailureRate({ failedCount, rerunCount }: Judged): string {
   if (rerunCount < 2) return "";
   if (failedCount === 0)
     return `The failure did not recur in ${rerunCount} runs with different seeds.`;
-  return failedCount < rerunCount
-    ? `The failure is flaky: it occurred in ${failedCount} of ${rerunCount} runs with different seeds.`
-    : "";
+  return `The failure is flaky: it occurred in ${failedCount} of ${rerunCount} runs with different seeds.`;
 }
