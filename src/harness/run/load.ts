@@ -214,9 +214,13 @@ export class Load {
       node,
       isNamed: true,
     });
+    const { clock, options } = this.#context;
+    const dropMs = options.calm?.dropsQueued ? options.calm.atMs : Infinity;
     const send = (): Promise<void> => this.#sendInSession(session, step);
+    const sendQueued = (): Promise<void> | undefined =>
+      clock.now() < this.#startMs + dropMs ? send() : undefined;
     // An idle session sends synchronously, so that steps with the same time keep their order.
-    const done = session.last === undefined ? send() : session.last.then(send);
+    const done = session.last === undefined ? send() : session.last.then(sendQueued);
     session.last = done;
     await done;
     if (session.last === done) session.last = undefined;

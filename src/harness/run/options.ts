@@ -14,6 +14,8 @@ export interface Calm extends Latency {
   readonly atMs: number;
   /** The run ends with up to this much time without faults or requests, to wait for late replies. */
   readonly overtimeSeconds?: number | undefined;
+  /** If true, a scenario's request is not sent if it is still waiting for its client at `atMs`. */
+  readonly dropsQueued?: boolean;
 }
 
 export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptions {

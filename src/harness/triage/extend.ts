@@ -16,7 +16,7 @@ import { getWorkload } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { isAbout } from "./hangs.ts";
 import { findUnanswered, withoutBusy } from "./lost.ts";
-import { lacksVoters, withCalm } from "./mild.ts";
+import { lacksVoters, mildLatency, withCalm } from "./mild.ts";
 import { type RerunContext, type Sighting, type WaitResult } from "./rerun.ts";
 import { citedTimeout, hasRepliedSince } from "./suspects.ts";
 
@@ -57,6 +57,7 @@ export async function keepAsking(
   if (timeout === undefined) return undefined;
   const failure = getWorkload(workload).mayElectLeader ? { ...seen, node: undefined } : seen;
   const { spec, startMs } = extendRun(original, failure, timeout, base);
+  const { sendsNoRequest } = getWorkload(workload);
   const resolveNode = makeNodeResolver(spec.nodes, spec.concurrency);
   let hasRecurred = false;
   // Stop a real-time run as soon as the silence is over.
@@ -64,7 +65,7 @@ export async function keepAsking(
   const operation = (entry: Operation): void => {
     const { type, process, f, timeNs } = entry;
     if (!isClientOperation(entry) || type === "invoke" || answered.signal.aborted) return;
-    if (!isAbout(failure, resolveNode(Number(process)), f)) return;
+    if (sendsNoRequest?.(entry) || !isAbout(failure, resolveNode(Number(process)), f)) return;
     if (hasTimedOut({ completion: entry }))
       hasRecurred ||= timeNs >= timeout.completion.timeNs - SETTLE_MS * 1e6;
     else if (timeNs >= startMs * 1e6) answered.abort();
@@ -125,7 +126,10 @@ function extendRun(
       { atMs: startMs, action: "restart", nodes } as const,
     ],
   };
-  return { spec: withCalm(toSpec(plan, spec), base, startMs), startMs };
+  const run = toSpec(plan, spec);
+  // If the nodes hang sooner than they did, each request that is queued would time out in turn.
+  const calm = { atMs: startMs, dropsQueued: true, ...mildLatency(run, base) };
+  return { spec: { ...run, calm }, startMs };
 }
 
 /** Enough to draw even a rare type of request, such as kafka's `assign`. */

@@ -1,0 +1,59 @@
+/** The rerun that keeps asking a silent node. */
+
+import { describe, expect, test } from "bun:test";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { judge } from "../../../src/harness/fuzz/replay.ts";
+import { type Trial } from "../../../src/harness/pool/pool.ts";
+import { withClock } from "../../../src/harness/spec.ts";
+import { failuresIn } from "../../../src/harness/triage/classify.ts";
+import { keepAsking } from "../../../src/harness/triage/extend.ts";
+import { withCalm } from "../../../src/harness/triage/mild.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { scriptedSpec } from "../../support/spec.ts";
+import { ask, logNode, send } from "./log-node.ts";
+
+const KAFKA = "-w kafka --node-count 1";
+
+/** Never answers the requests of this type from position `from` to position `to`. */
+function ignoring(ignored: string, from: number, to = Infinity): NodeFactory {
+  return logNode({
+    delayMs: ({ type, count }) => (type === ignored && from <= count && count <= to ? Infinity : 0),
+  });
+}
+
+describe.each(["virtual", "real"] as const)("in %s time, a silent assign", (clock) => {
+  const assign = ask({ type: "assign", keys: ["a"] });
+  const spec = withClock(scriptedSpec(KAFKA, send("a", 1), assign, assign), clock);
+
+  test.each([
+    ["is a hang, although the final assign succeeds without a request", Infinity, "hang"],
+    ["is dismissed if the node answers a later one", 3, undefined],
+  ])("%s", async (_, to, title) => {
+    const node = ignoring("list_committed_offsets", 2, to);
+    const pool = inProcessPool(() => node, { hasRealTime: true });
+    const { finding, undecided } = await judge(spec, pool, NEVER_ABORTED);
+    expect([finding?.failure.title, undecided]).toEqual([title, undefined]);
+  });
+});
+
+describe("a client with 100 requests, of which the last timed out", () => {
+  const spec = scriptedSpec(KAFKA, ...Array.from({ length: 100 }, (_, msg) => send("a", msg)));
+
+  test.each([
+    ["hangs sooner", ignoring("send", 2), "persisted"],
+    ["is slow", logNode({ delayMs: ({ type }) => (type === "send" ? 6000 : 0) }), "recovered"],
+  ] as const)("does not hold up a rerun in which the node %s", async (_, node, expected) => {
+    const trial = await runTrial(spec, ignoring("send", 100));
+    const reruns: Trial[] = [];
+    const pool = inProcessPool(() => node, { onTrial: (rerun) => void reruns.push(rerun) });
+    const context = { pool, signal: NEVER_ABORTED, base: spec };
+    const sighting = { trial, failure: failuresIn(trial)[0]! };
+    expect(await keepAsking(sighting, context, {})).toBe(expected);
+    expect(reruns[0]?.outcome.durationMs).toBeLessThan(60_000);
+  });
+
+  test("sends them all in any other run", async () => {
+    const { history } = await runTrial(withCalm(spec, spec, 1000, 30), ignoring("send", 2));
+    expect(history.filter(({ type, f }) => type === "invoke" && f === "send")).toHaveLength(100);
+  });
+});

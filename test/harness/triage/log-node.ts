@@ -1,0 +1,71 @@
+/** A kafka node that keeps its logs in memory, and whose replies a test can delay or change. */
+
+import { type Body, Node } from "eddy";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+
+/** A reply that the node is about to send. The request has already taken effect. */
+export interface Turn {
+  readonly node: string;
+  readonly type: string;
+  /** The position of the request among the node's requests of its type, from 1. */
+  readonly count: number;
+  /** The number of messages that the reply to a poll has. */
+  readonly polled: number;
+}
+
+export interface LogQuirks {
+  /** Infinity means no reply. */
+  delayMs?(turn: Turn): number;
+  /** True for a message that no poll returns. */
+  loses?(key: string, offset: number): boolean;
+}
+
+type Offsets = Readonly<Record<string, number>>;
+
+export function logNode({ delayMs, loses }: LogQuirks = {}): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    const logs = new Map<string, [offset: number, message: unknown][]>();
+    const committed: Record<string, number> = {};
+    const handlers: Record<string, (body: Body) => Record<string, unknown>> = {
+      send({ key, msg }) {
+        const log = logs.getOrInsert(`${key}`, []);
+        return { offset: log.push([log.length, msg]) - 1 };
+      },
+      poll({ offsets }) {
+        const pages = Object.entries(offsets as Offsets).map(([key, start]) => {
+          const page = logs.get(key)?.filter(([at]) => at >= start && !loses?.(key, at)) ?? [];
+          return [key, page] as const;
+        });
+        return { msgs: Object.fromEntries(pages.filter(([, page]) => page.length > 0)) };
+      },
+      commit_offsets({ offsets }) {
+        for (const [key, at] of Object.entries(offsets as Offsets))
+          committed[key] = Math.max(at, committed[key] ?? 0);
+        return {};
+      },
+      list_committed_offsets: () => ({ offsets: { ...committed } }),
+    };
+    for (const [type, handle] of Object.entries(handlers)) {
+      let count = 0;
+      node.on(type, (request) => {
+        const result = handle(request.body);
+        const polled = Object.values(result["msgs"] ?? {}).flat().length;
+        const waitMs = delayMs?.({ node: node.id, type, count: ++count, polled }) ?? 0;
+        const reply = (): void => node.reply(request, { type: `${type}_ok`, ...result });
+        if (waitMs === 0) reply();
+        else if (waitMs < Infinity) node.after(waitMs, reply);
+      });
+    }
+    return node;
+  };
+}
+
+/** A scenario step in which n0's client `a` sends this request. */
+export function ask(body: object, time = "0s"): string {
+  return `${time} ask n0 as a ${JSON.stringify(body)}`;
+}
+
+export function send(key: string, msg: number): string {
+  return ask({ type: "send", key, msg });
+}
