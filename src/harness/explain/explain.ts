@@ -56,8 +56,10 @@ export async function explainTrial(
 ): Promise<ExplainedRun> {
   const plan = planFromHistory(trial.history, trial.spec);
   const isRealTime = trial.spec.clock === "real";
+  // Probes serve only to trace a value, and one that hangs early waits for each later request.
+  const hasValue = failure.type === "phantom" || typeof failure.value === "number";
   const probes = await Promise.all(
-    (isComplete(trial.recording) ? probePlans(plan) : []).map(async (probe) => {
+    (hasValue && isComplete(trial.recording) ? probePlans(plan) : []).map(async (probe) => {
       const run = await pool.run(toSpec(probe, trial.spec), signal, { isRealTime });
       if (run === undefined) return [];
       const failures = failuresIn(run).filter((other) => isSameFailure(failure, other));

@@ -75,6 +75,19 @@ test("reports a hang only if it recurs", async () => {
   });
 });
 
+test("explains a hang in a set workload without repeating its load with other values", async () => {
+  const node = answering({ topology: { type: "topology_ok" }, broadcast: null, read: null });
+  const added = new Set<unknown>();
+  const pool = inProcessPool(() => node, {
+    onTrial({ history }) {
+      for (const { f, value } of history) if (f === "broadcast") added.add(value);
+    },
+  });
+  const spec = scripted("broadcast", "0s broadcast 0 at n0");
+  expect((await judge(spec, pool, NEVER_ABORTED)).conclusion?.title).toBe("hang");
+  expect([...added]).toEqual([0]);
+});
+
 test("repeats the run until a flaky failure shows", async () => {
   const { finding } = await judge(ADD, failingOnce(3, INFLATED), NEVER_ABORTED, { runCount: 5 });
   expect(finding).toMatchObject({ runNumber: 3, trial: { spec: { seed: 3 } } });
