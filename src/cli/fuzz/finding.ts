@@ -12,7 +12,7 @@ import { type RunSpec } from "../../harness/spec.ts";
 import { reportPath } from "../../harness/store/run-reader.ts";
 import { type Finding } from "../../harness/triage/confirm.ts";
 import { EXTENSION_SECONDS } from "../../harness/triage/extend.ts";
-import { verdictWord } from "../../harness/triage/naming.ts";
+import { isSlowConvergence, verdictWord } from "../../harness/triage/naming.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
@@ -76,7 +76,7 @@ function explain(conclusion: Conclusion, { space }: Context): readonly string[] 
   if (reproducesOriginal(conclusion)) {
     paragraphs.push(`The command below replays run ${runNumber} instead, which is more reliable.`);
   }
-  if (status === "slow") {
+  if (isSlowConvergence(finding)) {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
         `${spec.recoverySeconds} s. In a rerun, they had after ${curedAfterSeconds} s. No other failure was confirmed.`,
@@ -128,7 +128,7 @@ export function findingToJson(
   return {
     status: finding.status,
     // A user's check that more time satisfies has shown no wrong result.
-    kind: finding.status === "slow" ? "missing" : kind,
+    kind: isSlowConvergence(finding) ? "missing" : kind,
     type: type ?? null,
     title: conclusion.title,
     text,

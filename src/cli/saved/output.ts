@@ -3,7 +3,7 @@
 import { isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
 import { mayBeRare } from "../../harness/fuzz/reproduce.ts";
 import { pluralize } from "../../harness/history/text.ts";
-import { SLOW_TITLE } from "../../harness/triage/naming.ts";
+import { titleOf } from "../../harness/triage/naming.ts";
 import { ExitCode } from "../exit.ts";
 import { findingExitCode } from "../fuzz/finding.ts";
 
@@ -41,7 +41,7 @@ export function describeReplay(replay: Replay): string {
 
 function describeResult(replay: Replay): string {
   const { finding, undecided, wasServed, isComplete } = replay;
-  if (finding !== undefined) return finding.status === "slow" ? SLOW_TITLE : "failed";
+  if (finding !== undefined) return finding.status === "slow" ? titleOf(finding) : "failed";
   if (undecided !== undefined) return `unconfirmed ${undecided.failure.title}`;
   if (!isComplete) return "unfinished";
   if (isVacuous(replay)) return "inconclusive, because no request succeeded";

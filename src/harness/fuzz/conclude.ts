@@ -4,8 +4,8 @@ import { explainTrial, type ExplainedRun } from "../explain/explain.ts";
 import { toSentence } from "../history/text.ts";
 import { type Trial } from "../pool/pool.ts";
 import { shrink, type Shrunk } from "../shrink/shrink.ts";
-import { failuresIn, isSameFailure } from "../triage/classify.ts";
-import { combineStatus, type Finding, type Suspect } from "../triage/confirm.ts";
+import { differsInLateness, failuresIn, isSameFailure } from "../triage/classify.ts";
+import { combineStatus, hasLasted, type Finding, type Suspect } from "../triage/confirm.ts";
 import { abortAfter } from "../triage/deadline.ts";
 import { withName } from "../triage/naming.ts";
 import { rerunInRealTime, type RealTimeResult, type RerunContext } from "../triage/rerun.ts";
@@ -49,7 +49,9 @@ export function startShrinking(
   if (signal.aborted || seconds < MIN_SHRINK_SECONDS || failedAtStartup(trial)) {
     return { suspect, shrunk: Promise.resolve(undefined), deadline: signal };
   }
-  const alike = failuresIn(trial).filter((other) => isSameFailure(failure, other));
+  const alike = failuresIn(trial).filter(
+    (other) => isSameFailure(failure, other) && !differsInLateness(failure, other),
+  );
   const failures = failure.isLost === true ? [failure] : alike;
   const result = shrink({ ...trial, failures }, { ...context, seconds, progress });
   const shrunk = result.then((found) => ("plan" in found ? found : undefined));
@@ -76,7 +78,7 @@ export async function conclude(
   const timed = { ...context, signal: shrinking.deadline };
   const [unshrunk, realTime] = await Promise.all([
     withoutShrinking(found, timed),
-    rerunInRealTime(found, timed, found.status === "confirmed"),
+    rerunInRealTime(found, timed, hasLasted(found.status, found.failure)),
   ]);
   return { ...unshrunk, realTime };
 }

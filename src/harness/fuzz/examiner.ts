@@ -13,7 +13,7 @@ import {
 } from "../triage/confirm.ts";
 import { milderRun } from "../triage/mild.ts";
 import { type RerunContext } from "../triage/rerun.ts";
-import { mayBeDueToSharedFiles, suspectsIn, variantOf } from "../triage/suspects.ts";
+import { byLateness, mayBeDueToSharedFiles, suspectsIn, variantOf } from "../triage/suspects.ts";
 import { type Failure } from "../workloads/failure.ts";
 
 export function isSaved(failure: Failure, saved: Failure | undefined): boolean {
@@ -55,7 +55,7 @@ export class Examiner {
     // A lost request stands for all the timeouts that break an availability goal.
     const excused = suspected.some(({ isLost }) => isLost) ? [] : seen;
     const distinct = new Map<string, Failure>();
-    for (const failure of [...suspected, ...suspects, ...excused]) {
+    for (const failure of [...[...suspected, ...suspects].toSorted(byLateness), ...excused]) {
       distinct.getOrInsert(keyOf(failure), failure);
     }
     for (const [key, failure] of distinct) {

@@ -4,6 +4,7 @@ import { pluralize } from "../history/text.ts";
 import { type Pool } from "../pool/pool.ts";
 import { confirmationSeconds, type Suspect } from "../triage/confirm.ts";
 import { abortAfter } from "../triage/deadline.ts";
+import { titleOf } from "../triage/naming.ts";
 import {
   conclude,
   startShrinking,
@@ -101,7 +102,7 @@ export async function fuzz(
   const gaps = withReplayGap(searched.gaps, replays, replayMs / 1000);
   const result = { ...searched, undecided, gaps, replays, searchMs: elapsedMs() - replayMs };
   const { finding } = result;
-  // Saved slow convergence is reported unless the search has found something worse.
+  // A saved finding of slowness is reported unless the search has found something worse.
   const replayed = regression ?? replays.find((replay) => replay.conclusion)?.conclusion;
   if (finding === undefined || (finding.status === "slow" && replayed !== undefined)) {
     return { ...result, finding: replayed?.finding, conclusion: replayed };
@@ -174,5 +175,6 @@ function describeProgress({ seconds }: FuzzOptions, search: Search, elapsedMs: n
   if (suspect !== undefined) {
     return `${effort}: confirming run ${suspect.runNumber} (${suspect.failure.title})`;
   }
-  return search.finding?.status === "slow" ? `${effort}: slow convergence so far` : effort;
+  const { finding } = search;
+  return finding?.status === "slow" ? `${effort}: ${titleOf(finding)} so far` : effort;
 }

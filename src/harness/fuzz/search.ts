@@ -20,6 +20,7 @@ import {
   type Suspect,
 } from "../triage/confirm.ts";
 import { withMissingNode } from "../triage/mild.ts";
+import { isSlowConvergence } from "../triage/naming.ts";
 import { canOverlap, type RerunContext } from "../triage/rerun.ts";
 import { withLongRecovery } from "../triage/recovery.ts";
 import { type Basic } from "./basics.ts";
@@ -254,7 +255,7 @@ export class Search {
       const isRealTime = !isVirtual || isSideRun;
       // Once the node is known to converge slowly, give every run a long recovery period, so that
       // the search finds only worse failures.
-      const isSlow = this.finding?.status === "slow";
+      const isSlow = this.finding !== undefined && isSlowConvergence(this.finding);
       const spec = isSlow ? withLongRecovery(run.spec, isRealTime) : run.spec;
       const isRequired = index < MIN_RUNS || (basic !== undefined && basic.name !== "base-test");
       const fits = isRequired || performance.now() + minDurationMs(spec) < this.#deadlineMs;
@@ -416,7 +417,9 @@ export class Search {
   }
 
   async #confirm(suspect: Lead, context: RerunContext): Promise<void> {
-    const { kind } = suspect.failure;
+    const { kind, isLate } = suspect.failure;
+    // A slow final read outranks no finding.
+    if (isLate && this.finding !== undefined) return;
     const shouldScreenFirst = this.#falseAlarms.has(kind);
     const confirmation = await confirm(suspect, context, { shouldScreenFirst });
     const finding = typeof confirmation === "string" ? undefined : confirmation;
@@ -471,9 +474,9 @@ function sleepUnlessAborted(delayMs: number, signal: AbortSignal): Promise<void>
 
 /**
  * Chooses the failure to report. The first choice is the search's `finding`, unless that finding
- * only shows that the nodes converge slowly. The second choice is a `pending` failure, which the
+ * only shows that the nodes are slow. The second choice is a `pending` failure, which the
  * search had no time to confirm. Such a failure qualifies only if a single occurrence proves a bug,
- * as it does for a wrong result. The last choice is a finding of slow convergence.
+ * as it does for a wrong result. The last choice is a finding of slowness.
  */
 function bestFinding({ finding, pending }: Search, base: RunSpec): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;

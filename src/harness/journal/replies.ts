@@ -2,9 +2,9 @@
 
 import { isClient } from "../../node/message.ts";
 import { hasTimedOut, type Call } from "../history/calls.ts";
-import { type Trial } from "../pool/pool.ts";
-import { historyTimeNs, linkCalls } from "./calls.ts";
-import { findExchanges, type Exchange } from "./exchanges.ts";
+import { type PacketContent } from "../run/network.ts";
+import { historyTimeNs, linkCalls, type JournaledRun } from "./calls.ts";
+import { findExchanges, payloadOf, type Exchange } from "./exchanges.ts";
 
 /** A call that timed out. */
 export interface Timeout {
@@ -14,7 +14,7 @@ export interface Timeout {
 }
 
 /** Returns the timeouts in invocation order. */
-export function findTimeouts(trial: Trial): readonly Timeout[] {
+export function findTimeouts(trial: JournaledRun): readonly Timeout[] {
   const { calls, timedOut } = linkCalls(trial, clientExchanges(trial));
   return calls.filter(hasTimedOut).map((call) => {
     const reply = timedOut.get(call)?.reply;
@@ -22,14 +22,21 @@ export function findTimeouts(trial: Trial): readonly Timeout[] {
   });
 }
 
+/** The replies to the clients' requests of this type, whether in time or not. */
+export function findReplies(trial: JournaledRun, type: string): readonly PacketContent[] {
+  return clientExchanges(trial).flatMap(({ request, reply, isFromClient }) =>
+    isFromClient && reply && request.content["type"] === type ? [payloadOf(reply)] : [],
+  );
+}
+
 /** The longest that a node took to reply to a client, whether in time or not. It includes `init`. */
-export function slowestReplyMs(trial: Trial): number {
+export function slowestReplyMs(trial: JournaledRun): number {
   return clientExchanges(trial).reduce(
     (slowest, { request, reply = request }) => Math.max(slowest, reply.timeMs - request.timeMs),
     0,
   );
 }
 
-function clientExchanges({ recording }: Trial): readonly Exchange[] {
+function clientExchanges({ recording }: JournaledRun): readonly Exchange[] {
   return findExchanges(recording.events.filter(({ src, dest }) => isClient(src) || isClient(dest)));
 }

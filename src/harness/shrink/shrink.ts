@@ -14,8 +14,14 @@ import { planFromHistory } from "../plan/recorded-plan.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
 import { describeException } from "../run/logged-exceptions.ts";
 import { type RunSpec } from "../spec.ts";
-import { failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
-import { confirm, confirmationSeconds, waitAhead, type Finding } from "../triage/confirm.ts";
+import { differsInLateness, failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
+import {
+  confirm,
+  confirmationSeconds,
+  hasLasted,
+  waitAhead,
+  type Finding,
+} from "../triage/confirm.ts";
 import { abortAfter, withGrace } from "../triage/deadline.ts";
 import { mildLatency, peakRate, toMild } from "../triage/mild.ts";
 import { withName } from "../triage/naming.ts";
@@ -127,7 +133,10 @@ class Shrinker {
   #fewestOperations: number;
 
   constructor(run: FailedRun, options: ShrinkOptions) {
-    const failures = run.failures.filter(({ kind }) => kind === run.failures[0]?.kind);
+    const [first] = run.failures;
+    const failures = run.failures.filter(
+      (other) => other.kind === first?.kind && !differsInLateness(first, other),
+    );
     this.#run = { ...run, failures };
     this.#options = options;
     this.#recorded = planFromHistory(run.history, run.spec);
@@ -265,8 +274,11 @@ class Shrinker {
   /** The trial's suspects that match a failure of the original run. */
   #failuresIn(trial: Trial, plan: Plan): readonly Failure[] {
     const { base, maxRate } = this.#context;
+    // A smaller run may end before a late reply, which would make a slow final read a hang.
     const isWanted = (failure: Failure): boolean =>
-      this.#run.failures.some((original) => isSameFailure(original, failure));
+      this.#run.failures.some(
+        (original) => isSameFailure(original, failure) && !differsInLateness(original, failure),
+      );
     const seen = failuresIn(trial).filter(isWanted);
     if (seen.length === 0 || this.#slowness === "accepted") return seen;
     const suspects = suspectsIn(trial, base, maxRate).filter(isWanted);
@@ -304,7 +316,7 @@ class Shrinker {
     const realTime = await rerunInRealTime(
       { trial, failure },
       this.#context,
-      status === "confirmed",
+      hasLasted(status, failure),
     );
     const originalOperationCount = this.#recorded.operations.length;
     const exceptions = trial.outcome.exceptions

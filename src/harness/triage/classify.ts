@@ -8,6 +8,9 @@
 import { type RunResult } from "../execute.ts";
 import { formatNode, hasTimedOut, isCompleted, pairCalls, type Call } from "../history/calls.ts";
 import { formatValue } from "../history/text.ts";
+import { type JournaledRun } from "../journal/calls.ts";
+import { findReplies } from "../journal/replies.ts";
+import { type Trial } from "../pool/pool.ts";
 import { findStackTraces } from "../run/stack-traces.ts";
 import { type Violation, type ViolationKind } from "../run/incidents.ts";
 import { type Outcome } from "../run/outcome.ts";
@@ -23,20 +26,24 @@ import {
 import { getWorkload } from "../workloads/index.ts";
 import { roleOf } from "../plan/requests.ts";
 import { withStorm } from "./storms.ts";
-import { findHangs } from "./hangs.ts";
+import { findHangs, withLateness } from "./hangs.ts";
+
+interface ClassifiedRun extends Omit<CheckedRun, "summary"> {
+  readonly outcome?: Pick<Outcome, "violations" | "originMs">;
+}
 
 /**
  * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
  * and neither is an invalid verdict that is due only to the run being short.
  *
  * A stored run has no `outcome`. If a violation stopped such a run, the failure has no `type`.
+ * `journal` has the replies that a timeout keeps out of the history. A trial has its own.
  */
 export function failuresIn(
-  checked: Omit<CheckedRun, "summary"> & {
-    readonly outcome?: Pick<Outcome, "violations" | "originMs">;
-  },
+  checked: ClassifiedRun | Trial,
+  journal: JournaledRun | undefined = "recording" in checked ? checked : undefined,
 ): readonly Failure[] {
-  const { run, history, verdict, outcome } = checked;
+  const { run, history, verdict, outcome }: ClassifiedRun = checked;
   const { end, reason = "", judgedWith } = run;
   const isStopped = end === "violation" || end === "unanswered";
   if (!isStopped && end !== "complete") return [];
@@ -57,6 +64,7 @@ export function failuresIn(
     return withStorm(failures, judgedWith.storm, calls);
   }
   if (verdict === undefined) return [];
+  const hangs = findHangs(verdict, calls);
   const failures = [
     // A complete run can have protocol violations, because --faithful continues after one. In such
     // a run, the only violation that counts as a failure is a node's exit.
@@ -65,8 +73,8 @@ export function failuresIn(
       ? [violationFailure({ kind: "early-exit", message: reason }, [])]
       : []),
     ...malformedReplies(calls),
-    ...findHangs(verdict, calls),
-    ...workloadFailures(verdict, calls),
+    ...(journal === undefined ? hangs : withLateness(hangs, journal)),
+    ...workloadFailures(verdict, calls, journal),
     ...availabilityFailures(verdict, calls),
   ];
   const ranked = failures.toSorted((a, b) => rank(a) - rank(b));
@@ -82,8 +90,10 @@ export function decidingFailures(failures: readonly Failure[]): readonly Failure
 /** A hang can be why a value is missing. A silence comes last, because it is the least certain. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "hang", "missing", "availability"];
 
-function rank({ kind, silence }: Failure): number {
-  return silence === undefined ? KIND_ORDER.indexOf(kind) : KIND_ORDER.length;
+function rank({ kind, silence, isLate }: Failure): number {
+  if (silence !== undefined) return KIND_ORDER.length;
+  // One node's slow final read must not hide another's hang.
+  return KIND_ORDER.indexOf(kind) + (isLate ? 0.5 : 0);
 }
 
 /** The exit code that a stored run has if a node exited. */
@@ -103,6 +113,11 @@ export function isSameFailure(a: Failure, b: Failure): boolean {
   if (one !== undefined && other !== undefined && one !== other) return false;
   if (a.type === undefined || b.type === undefined) return [a, b].every(isCrashOrHang);
   return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
+}
+
+/** True if one is a slow final read and the other is not. An `original` of unknown lateness is neither. */
+export function differsInLateness(original: Failure, other: Failure): boolean {
+  return original.isLate !== undefined && original.isLate !== (other.isLate === true);
 }
 
 /** True if the run has the failure, whether or not anything excuses it. */
@@ -223,9 +238,18 @@ export function toUnavailability(call: Call): Failure {
   return { kind: "availability", type, title: "unavailable", text, node, ...cite([call]) };
 }
 
-function workloadFailures(verdict: Verdict, calls: readonly Call[]): readonly Failure[] {
+function workloadFailures(
+  verdict: Verdict,
+  calls: readonly Call[],
+  journal: JournaledRun | undefined,
+): readonly Failure[] {
   const { workload, workloadVerdict, isDurable } = verdict;
   const overlooked = overlookedFailures(workloadVerdict);
   if (workloadVerdict.validity !== false && workloadVerdict.values === undefined) return overlooked;
-  return [...getWorkload(workload).failures(workloadVerdict, { calls, isDurable }), ...overlooked];
+  const context = {
+    calls,
+    isDurable,
+    findReplies: journal && ((type: string) => findReplies(journal, type)),
+  };
+  return [...getWorkload(workload).failures(workloadVerdict, context), ...overlooked];
 }

@@ -7,6 +7,7 @@ import { slowestReplyMs } from "../journal/replies.ts";
 import { minDurationMs } from "../plan/plan.ts";
 import { REQUEST_TIMEOUT_MS } from "../run/load.ts";
 import { type RunSpec } from "../spec.ts";
+import { type Failure } from "../workloads/failure.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { isTimeout } from "./classify.ts";
 import { EXTENSION_SECONDS } from "./extend.ts";
@@ -42,13 +43,13 @@ export interface Finding extends Suspect {
   readonly status:
     /** The failure recurred. */
     | "confirmed"
-    /** The failure recurred, but disappeared with a longer recovery period. */
+    /** The failure recurred, but it is a slow final read, or a longer recovery period cured it. */
     | "slow"
     /** The failure did not recur, but it is of a kind that proves a bug by occurring once. */
     | "seen-once";
   /** True if every rerun with the original settings failed too. */
   readonly isReliable?: boolean;
-  /** For the status "slow", the recovery period with which the nodes did converge. */
+  /** For slow convergence, the recovery period with which the nodes did converge. */
   readonly curedAfterSeconds?: number;
   /** Set if the failure occurred during start-up. "sometimes" means that other runs did start. */
   readonly startup?: "always" | "sometimes";
@@ -163,8 +164,14 @@ export function confirmationSeconds(sighting: Sighting, context: RerunContext): 
 /** A finding with a higher rank is more serious. Slow convergence explains a marginal failure. */
 export function rankOf(finding: Finding | undefined, base: RunSpec): number {
   if (finding === undefined) return 0;
-  const { status } = finding;
-  return { slow: 2, "seen-once": mayRecover(finding, base) ? 1 : 3, confirmed: 4 }[status];
+  const { status, failure } = finding;
+  if (failure.isLate) return 1;
+  return { slow: 3, "seen-once": mayRecover(finding, base) ? 2 : 4, confirmed: 5 }[status];
+}
+
+/** True if the failure has outlasted every rerun and wait that applies to it. */
+export function hasLasted(status: string, { isLate }: Failure): boolean {
+  return status === (isLate ? "slow" : "confirmed");
 }
 
 /**
@@ -253,7 +260,8 @@ async function confirmTimeout(
   const isInDoubt = isRealTime ? isFinalRead && !isExclusive : context.pool.hasRealTime;
   const hasRecurred = !isInDoubt || (await recursAlone(suspect, context));
   if (hasRecurred === undefined) return "inconclusive";
-  if (hasRecurred) return { ...suspect, status: "confirmed", isReliable: true };
+  const status = failure.isLate ? "slow" : "confirmed";
+  if (hasRecurred) return { ...suspect, status, isReliable: true };
   if (!isRealTime) return "virtual-only";
   // Two runs have hung, so one that passes does not overrule them unless the machine was slow.
   return slowestReplyMs(trial) > SLOW_REPLY_MS ? "unrepeated" : "inconclusive";

@@ -12,6 +12,8 @@ import {
   type Call,
 } from "../history/calls.ts";
 import { pluralize } from "../history/text.ts";
+import { type JournaledRun } from "../journal/calls.ts";
+import { findTimeouts } from "../journal/replies.ts";
 import { hasFinalPhase } from "../plan/plan.ts";
 import { isDownDuring, overlaps } from "../verdict/final-reads.ts";
 import { operationsWithoutSuccess } from "../verdict/stats.ts";
@@ -38,6 +40,19 @@ export function findHangs(verdict: Verdict, calls: readonly Call[]): Failure[] {
   const hung = new Set(hangs.map(({ node }) => node));
   const byType = Map.groupBy(inOrder, ({ invocation }) => invocation.f);
   return [...hangs, ...byType.entries().flatMap(([f, own]) => silentType(verdict, f, own, hung))];
+}
+
+/** Sets `isLate`, and gives a slow final read its own title. */
+export function withLateness(hangs: readonly Failure[], run: JournaledRun): readonly Failure[] {
+  if (hangs.length === 0) return hangs;
+  const finals = findTimeouts(run).filter(({ call }) => call.invocation.isFinal);
+  return hangs.map((hang) => {
+    if (hang.silence !== undefined) return { ...hang, isLate: false };
+    const own = finals.filter(({ call }) => call.node === hang.node);
+    if (own.length > 0 && own.every(({ replyNs }) => replyNs !== undefined))
+      return { ...hang, isLate: true, title: "slow final read" };
+    return run.recording.omittedEvents > 0 ? hang : { ...hang, isLate: false };
+  });
 }
 
 /** The calls that can show whether a node answers its final reads. */

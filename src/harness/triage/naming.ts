@@ -13,16 +13,22 @@ import { type Failure } from "../workloads/failure.ts";
 import { decidingFailures, failuresIn } from "./classify.ts";
 import { describeStormCause } from "./storms.ts";
 
-export const SLOW_TITLE = "slow convergence";
-
 interface Judged {
   /** The status of a finding or a shrunk run. Only "slow" changes the name. */
   readonly status: string;
   readonly failure: Failure;
 }
 
+export function isSlowConvergence({ status, failure }: Judged): boolean {
+  return status === "slow" && !failure.isLate;
+}
+
+export function titleOf(judged: Judged, ownTitle: string = judged.failure.title): string {
+  return isSlowConvergence(judged) ? "slow convergence" : ownTitle;
+}
+
 export function verdictWord({ status, failure }: Judged): VerdictWord {
-  if (status === "slow") return "Unknown";
+  if (status === "slow" || failure.isLate) return "Unknown";
   return failure.kind === "crash" ? "Failed" : "Invalid";
 }
 
@@ -32,7 +38,7 @@ export function withName(
   ownTitle: string,
   trial: Trial,
 ): { readonly title: string; readonly trial: Trial } {
-  const title = judged.status === "slow" ? SLOW_TITLE : ownTitle;
+  const title = titleOf(judged, ownTitle);
   const { run } = trial;
   const explanation = run.explanation && { ...run.explanation, title, word: verdictWord(judged) };
   return { title, trial: { ...trial, run: { ...run, explanation } } };
@@ -73,12 +79,12 @@ export function withFailureNamed<Run extends CheckedRun>(checked: Run): Run {
 
 function nameFailure(summary: Summary, failure: Failure, verdict: Verdict): Summary {
   const { nodes, maelstromValidity } = verdict;
-  const isUnproven = failure.silence !== undefined;
+  const isUnproven = failure.type === "no-reply" && !failure.isLate;
   const name = isUnproven ? `possible ${failure.title}` : failure.title;
   if (summary.headline.includes(name)) return summary;
   // The rest of the summary says nothing about a failure that Maelstrom's rules ignore.
   const isIgnored = summary.title === "Valid" && maelstromValidity === true;
-  const isDescribed = !isIgnored && !isUnproven && failure.type !== "overload";
+  const isDescribed = !isIgnored && failure.silence === undefined && failure.type !== "overload";
   const detail = isDescribed ? "" : printable(failure.text.split("\n")[0] ?? "");
   const title = isIgnored ? "Valid by Maelstrom's rules" : summary.title;
   return withTitle({ ...summary, title }, name, nodes, detail);

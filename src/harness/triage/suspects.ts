@@ -18,8 +18,8 @@ import { describeStormCause } from "./storms.ts";
 
 /**
  * Returns the failures that neither slowness nor the harshness of the run explains, followed by any
- * request that may be lost. `base` is the test that the user specified, and `maxRate` is its rate if
- * that was explicit.
+ * request that may be lost, and last by any slow final read, which must not hide a bug. `base` is
+ * the test that the user specified, and `maxRate` is its rate if that was explicit.
  */
 export function suspectsIn(
   trial: Trial,
@@ -50,12 +50,17 @@ export function suspectsIn(
   return [
     ...failures.filter((failure) => !isDueToSlowness(failure)),
     ...(lost === undefined ? [] : [{ ...toUnavailability(lost), isLost: true }]),
-  ];
+  ].toSorted(byLateness);
+}
+
+/** Sorts slow final reads last. */
+export function byLateness({ isLate: a = false }: Failure, { isLate: b = false }: Failure): number {
+  return Number(a) - Number(b);
 }
 
 /** Equal for two failures that are confirmed in the same way, although perhaps at other nodes. */
-export function variantOf({ kind, type, silence, isLost }: Failure): string {
-  return JSON.stringify([kind, type, silence && [silence.f], isLost]);
+export function variantOf({ kind, type, silence, isLost, isLate = false }: Failure): string {
+  return JSON.stringify([kind, type, silence && [silence.f], isLost, isLate]);
 }
 
 /** True for a timeout that counts in any run, but only if it outlasts a longer wait. */

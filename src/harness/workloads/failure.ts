@@ -10,6 +10,7 @@ import {
 } from "../checkers/checker.ts";
 import { type Call } from "../history/calls.ts";
 import { type Json } from "../history/edn.ts";
+import { type PacketContent } from "../run/network.ts";
 
 export type FailureKind =
   /** A reply that no correct node could have given. */
@@ -49,6 +50,11 @@ export interface Failure {
   readonly silence?: Silence;
   /** True for a timeout that counts only if the request never gets a reply. */
   readonly isLost?: boolean;
+  /**
+   * For a hang, true if it is only a slow final read: each of the node's final reads that timed out
+   * has its own late reply. Undefined unless a journal can tell.
+   */
+  readonly isLate?: boolean | undefined;
 }
 
 /** A run may end during a fault or an election, so only a longer run can prove a silence a hang. */
@@ -64,7 +70,10 @@ export const FAILED_FINAL_READ = "failed-final-read";
 
 export const NONLINEARIZABLE = "nonlinearizable";
 
-export type FailureContext = Pick<WorkloadInput, "calls" | "isDurable">;
+export interface FailureContext extends Pick<WorkloadInput, "calls" | "isDurable"> {
+  /** Returns the journal's replies to the clients' requests of a type, if there is a journal. */
+  readonly findReplies?: ((type: string) => readonly PacketContent[]) | undefined;
+}
 
 /** Builds a failure from the verdict's reason of this anomaly type, or else its first untyped one. */
 export function safetyFailure({ reasons }: WorkloadVerdict, type: string, title: string): Failure {

@@ -15,9 +15,11 @@ import {
   getItems,
   isVector,
   Keyword,
+  toMapKey,
 } from "../history/edn.ts";
 import { type Random } from "../run/random.ts";
 import { type WorkloadVerdict } from "../checkers/checker.ts";
+import { LOST_WRITE } from "../checkers/kafka/contents.ts";
 import { checkKafka } from "../checkers/kafka/kafka-checker.ts";
 import { maxOffset, type Offset } from "../checkers/kafka/log.ts";
 import {
@@ -356,7 +358,7 @@ function offsetsToJson(offsets: ReadonlyMap<string, Offset>): { readonly [key: s
 
 const ANOMALY_TITLES: Readonly<Record<string, string>> = {
   duplicate: "duplicated message",
-  "lost-write": "lost message",
+  [LOST_WRITE]: "lost message",
   unseen: "message never polled",
   phantom: "phantom message",
   G1a: "failed send polled",
@@ -364,7 +366,9 @@ const ANOMALY_TITLES: Readonly<Record<string, string>> = {
   "strong-PL-2-cycle-exists": "dependency cycle",
 };
 
-function kafkaFailures(verdict: WorkloadVerdict, { calls }: FailureContext): Failure[] {
+function kafkaFailures(checked: WorkloadVerdict, context: FailureContext): Failure[] {
+  const { calls } = context;
+  const verdict = withoutFalseLosses(checked, context);
   return anomalyFailures(verdict, (type) => ANOMALY_TITLES[type] ?? type.replaceAll("-", " "))
     .filter(({ type }) => type !== "unseen" || hasUnseenSend(verdict, calls))
     .map((failure): Failure => {
@@ -374,6 +378,26 @@ function kafkaFailures(verdict: WorkloadVerdict, { calls }: FailureContext): Fai
         ? { ...failure, kind: "missing" }
         : { ...failure, kind: "missing", type: FAILED_FINAL_READ, title: "failed final poll" };
     });
+}
+
+/**
+ * The history leaves out what a poll returned if the poll or its commit timed out, but the commit
+ * may still make later clients skip those messages. They are not lost if the journal has the reply.
+ */
+function withoutFalseLosses(
+  verdict: WorkloadVerdict,
+  { calls, findReplies }: FailureContext,
+): WorkloadVerdict {
+  const hasLoss = verdict.examples?.some(({ anomalyType }) => anomalyType === LOST_WRITE);
+  if (!hasLoss || findReplies === undefined) return verdict;
+  const returned = new Set<unknown>();
+  for (const { msgs } of findReplies("poll")) {
+    for (const [key, list] of isObject(msgs) ? Object.entries(msgs) : []) {
+      for (const pair of asArray(list).filter(isPair))
+        returned.add(toMapKey([key, fromJson(asArray(pair)[1])]));
+    }
+  }
+  return checkKafka({ calls }, ({ key, value }) => returned.has(toMapKey([key, value])));
 }
 
 /**

@@ -3,8 +3,6 @@
 import { describe, expect, test } from "bun:test";
 import { type Host, KV, type Message, Node } from "eddy";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
-import { fuzzExitCode, printResult, toJson } from "../../../src/cli/fuzz/output.ts";
-import { stdout } from "../../../src/cli/terminal.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
 import { judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
@@ -13,6 +11,7 @@ import { type RunSpec } from "../../../src/harness/spec.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { withFailureNamed } from "../../../src/harness/triage/naming.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { search } from "../../support/search.ts";
 import { parseSpec, scriptedSpec } from "../../support/spec.ts";
 
 const GENERATE = '0s ask n0 {"type":"generate"}';
@@ -280,19 +279,6 @@ test.each([
   const { finding, undecided } = await replayFinding(saved, pool, NEVER_ABORTED);
   expect([finding, undecided === undefined]).toEqual([undefined, passes]);
 });
-
-async function search(args: string, pool: Pool) {
-  const command = parseFuzzArgs(`--command node --seed 1 --time 600 ${args}`.split(" "))!;
-  let suspectCount = 0;
-  const result = await fuzz(command, pool, NEVER_ABORTED, {
-    onTrial: (_, __, suspect) => void (suspect && suspectCount++),
-  });
-  const report = { ...result, command, path: undefined, signalExitCode: undefined };
-  const lines: string[] = [];
-  printResult({ ...stdout, print: (line) => void lines.push(line) }, report);
-  const text = lines.join(" ").replaceAll("\n", " ");
-  return { ...result, suspectCount, text, json: toJson(report), exitCode: fuzzExitCode(report) };
-}
 
 const IDS = "-w unique-ids --node-count 1 --time-limit 1";
 const correct = counting(async () => {});

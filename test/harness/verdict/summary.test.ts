@@ -208,7 +208,7 @@ describe("headline", () => {
       0 invoke poll [[:poll]]
       0 ok poll [[:poll {"k" []}]]`);
     expect(findings(checkHistory(operations, { workload: "kafka", nodes: ["n0"] }))).toEqual([
-      "Invalid: no poll returned any message (2 acknowledged).",
+      "Invalid: no completed poll returned any message (2 acknowledged).",
       expect.stringContaining(
         'every message, starting with message 1 of key "k", sent by process 0',
       ),
@@ -281,7 +281,7 @@ describe("reasons and caveats", () => {
     const lines = KAFKA_HISTORY.replace('{"k" [[0 1]]}', "{}");
     const verdict = checkHistory(parseShorthand(lines), { workload: "kafka", nodes: ["n0", "n1"] });
     expect(findings(verdict)).toEqual([
-      "Invalid: no poll returned any message (1 acknowledged).",
+      "Invalid: no completed poll returned any message (1 acknowledged).",
       'Acknowledged but never polled: message 1 of key "k".',
     ]);
   });

@@ -30,6 +30,8 @@ export interface LogAnomaly extends Anomaly {
   readonly messages: readonly Message[];
 }
 
+export const LOST_WRITE = "lost-write";
+
 export function formatMessage({ key, value }: Message): string {
   return `message ${formatValue(value)} of key ${formatValue(key)}`;
 }
@@ -112,7 +114,7 @@ function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogA
     const { key, value, isPolled, send, slots } = message;
     if (lastIndex(message) > highest || isPolled || send?.type !== "ok") continue;
     yield {
-      type: "lost-write",
+      type: LOST_WRITE,
       calls: [send, reader ?? send],
       atFault: [reader ?? send],
       messages: [message],
@@ -128,7 +130,7 @@ function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogA
       describe: () =>
         `${formatMessage(message)} was lost: ${formatCaller(send)} sent it and got offset ${getObservations(send)[0]?.offset}, and ` +
         `${reader === undefined ? "a client" : formatCaller(reader)} polled up to offset ${log[highest]?.offset}, ` +
-        "but no poll returned the message.",
+        "but no completed poll returned the message.",
     };
   }
 }
@@ -245,7 +247,7 @@ export function* findUnseen(
       if (first !== undefined) {
         return (
           `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
-          `and no other poll returned ${formatList(keys)}.`
+          `and no completed poll returned ${formatList(keys)}.`
         );
       }
       const [earliest] = sent;

@@ -185,7 +185,7 @@ describe("anomaly descriptions", () => {
       "lost-write",
       [
         'Message 2 of key "1" was lost: process 0 on n0 at 0.004 s sent it and got offset 1, and ' +
-          "process 0 on n0 at 0.008 s polled up to offset 2, but no poll returned the message.",
+          "process 0 on n0 at 0.008 s polled up to offset 2, but no completed poll returned the message.",
       ],
     ],
     [
