@@ -107,11 +107,16 @@ export function abridge(
 ): ReadonlySet<Entry> {
   if (entries.length <= maxRows) return new Set(entries);
   const kept = new Set<Entry>();
+  const operations = entries.filter(({ call }) => call !== undefined);
+  const byCall = Map.groupBy(operations, ({ call }) => call);
   const keep = (candidates: readonly Entry[]): void => {
-    for (const entry of candidates) if (kept.size < maxRows) kept.add(entry);
+    for (const entry of candidates) {
+      // Without its second entry, an operation that timed out would seem to have succeeded.
+      const added = (byCall.get(entry.call) ?? [entry]).filter((one) => !kept.has(one));
+      if (kept.size + added.length <= maxRows) for (const one of added) kept.add(one);
+    }
   };
   const endNs = historyTimeNs(run.trial, run.trial.outcome.durationMs);
-  const operations = entries.filter(({ call }) => call !== undefined);
   const messages = entries.filter(({ call, exchanges }) => !call && exchanges.length > 0);
 
   keep(proof);

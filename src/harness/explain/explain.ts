@@ -5,7 +5,6 @@
 
 import { isClient } from "../../node/message.ts";
 import { formatDuration, pluralize, toSentence } from "../history/text.ts";
-import { isAfterTimeout } from "../journal/calls.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
 import { type Recording } from "../run/recording.ts";
 import { type RunSpec } from "../spec.ts";
@@ -102,10 +101,10 @@ function explainAttempt(evidence: Evidence<Trial>, shown: FailedAttempt<Trial>):
   };
 }
 
-function describeLateReply({ trial, atFault, requests }: LinkedRun): string | undefined {
+function describeLateReply({ atFault, timedOut }: LinkedRun): string | undefined {
   for (const call of atFault) {
-    const { request, reply } = requests.get(call) ?? {};
-    if (!request || !reply || !isAfterTimeout(trial, call, reply)) continue;
+    const { request, reply } = timedOut.get(call) ?? {};
+    if (!request || !reply) continue;
     const delay = formatDuration(reply.timeMs - request.timeMs);
     return `${reply.src} replied after ${delay}, when the client had already timed out.`;
   }

@@ -55,7 +55,7 @@ export function buildTimeline(
     rows.push({ ...EMPTY_ROW, atMs, node: failure.node ?? "", text, isAtFault: true });
   }
   const omitted = entries.filter((entry) => !kept.has(entry));
-  const notes = describeGaps(trial, omitted, proof.length - maxRows).map((text) => ({
+  const notes = describeGaps(run, omitted, proof.length - maxRows).map((text) => ({
     ...EMPTY_ROW,
     text,
     isNote: true,
@@ -65,13 +65,14 @@ export function buildTimeline(
 
 /**
  * Gives identical exchanges one entry, unless that would hide an order that matters. An operation
- * has its own entry, unless it is a repeated final one that is not cited. No entry spans the start or end of an
- * operation at fault, or an update of the service that it calls.
+ * has its own entry, unless it is a repeated final one that is not cited, and a second entry if a
+ * later request of it timed out. No entry spans the start or end of an operation at fault, or an
+ * update of the service that it calls.
  */
 function groupExchanges(run: LinkedRun): Entry[] {
-  const { trial, calls, exchanges, requests, atFault } = run;
+  const { trial, calls, exchanges, requests, timedOut, atFault } = run;
   const cited = new Set(citedRequests(run));
-  const callOf = new Map([...requests].map(([call, exchange]) => [exchange, call]));
+  const callOf = new Map([...requests, ...timedOut].map(([call, exchange]) => [exchange, call]));
   const suspects = atFault.slice(-MAX_ROWS).flatMap((call) => requests.get(call) ?? []);
   // Within one instant, a message follows the latest invocation, and so any fault before that.
   const turns = new Map(calls.toReversed().map(({ invocation: op }) => [op.timeNs, op.index]));
@@ -82,7 +83,7 @@ function groupExchanges(run: LinkedRun): Entry[] {
     const { src, dest, content } = request;
     const call = callOf.get(exchange);
     const timeNs = historyTimeNs(trial, request.timeMs);
-    if (call !== undefined) turns.set(timeNs, call.invocation.index);
+    if (call && requests.get(call) === exchange) turns.set(timeNs, call.invocation.index);
     const identity = JSON.stringify([src, dest, identify(request), reply && identify(reply)]);
     const isUpdate = isService(dest) && content["type"] !== "read" && !isError(reply);
     if (isUpdate && updates.get(dest)?.identity !== identity) {
@@ -133,14 +134,14 @@ function toRow({ trial, atFault }: LinkedRun, entry: Entry): TimelineRow {
 
 /** Says what the timeline leaves out, and what the journal lacks. */
 function describeGaps(
-  trial: Trial,
+  { trial, requests }: LinkedRun,
   omitted: readonly Entry[],
   missingProofRows: number,
 ): readonly string[] {
   const { events, omittedEvents } = trial.recording;
   const counts = { operation: 0, "fault event": 0, "other message": 0 };
   for (const { call, exchanges } of omitted) {
-    if (call !== undefined) counts.operation += exchanges.length || 1;
+    if (call && requests.get(call) === exchanges[0]) counts.operation += exchanges.length || 1;
     else if (exchanges.length === 0) counts["fault event"]++;
     else counts["other message"] += exchanges.length * (exchanges[0]?.reply ? 2 : 1);
   }
