@@ -40,16 +40,18 @@ function readRecording(check: CheckedFile): Recording {
 
 /**
  * A stored journal omits a client's long bodies. Such a request gets the client's next `msg_id`, and
- * such a reply is taken to answer its latest.
+ * such a reply is taken to answer the client's request if only the latest is unanswered.
  */
 function toEvents(messages: readonly Message[]): NetworkEvent[] {
-  const clients = new Map<string, { readonly node: string; lastId: number }>();
+  const clients = new Map<string, { readonly node: string; lastId: number; replyCount: number }>();
   return messages.map(({ id, src, dest, type, sendMs, body: stored }) => {
     const client = isClient(dest)
       ? clients.get(dest)
-      : clients.getOrInsert(src, { node: dest, lastId: 0 });
-    const ids =
-      client?.node === dest ? { msg_id: ++client.lastId } : { in_reply_to: client?.lastId };
+      : clients.getOrInsert(src, { node: dest, lastId: 0, replyCount: 0 });
+    const ids: { msg_id?: number; in_reply_to?: number } = {};
+    if (client?.node === dest) ids.msg_id = ++client.lastId;
+    else if (client && isClient(dest) && ++client.replyCount === client.lastId)
+      ids.in_reply_to = client.lastId;
     const body = stored ?? JSON.stringify({ type, ...ids });
     return { type: "send", id, src, dest, body, content: JSON.parse(body), timeMs: sendMs };
   });

@@ -13,7 +13,7 @@ import {
 } from "../triage/confirm.ts";
 import { milderRun } from "../triage/mild.ts";
 import { type RerunContext } from "../triage/rerun.ts";
-import { byLateness, mayBeDueToSharedFiles, suspectsIn, variantOf } from "../triage/suspects.ts";
+import { mayBeDueToSharedFiles, suspectsIn, variantOf } from "../triage/suspects.ts";
 import { type Failure } from "../workloads/failure.ts";
 
 export function isSaved(failure: Failure, saved: Failure | undefined): boolean {
@@ -23,6 +23,8 @@ export function isSaved(failure: Failure, saved: Failure | undefined): boolean {
 export class Examiner {
   /** A failure that was neither confirmed nor dismissed. The saved one takes precedence. */
   undecided: Suspect | undefined;
+  /** A slow final read, which is the finding only if no run has another. */
+  slow: Finding | undefined;
   dismissedCount = 0;
   /** True if a failure may be due to runs that overlapped. */
   hasClashed = false;
@@ -55,10 +57,11 @@ export class Examiner {
     // A lost request stands for all the timeouts that break an availability goal.
     const excused = suspected.some(({ isLost }) => isLost) ? [] : seen;
     const distinct = new Map<string, Failure>();
-    for (const failure of [...[...suspected, ...suspects].toSorted(byLateness), ...excused]) {
+    for (const failure of [...suspected, ...suspects, ...excused]) {
       distinct.getOrInsert(keyOf(failure), failure);
     }
     for (const [key, failure] of distinct) {
+      if (failure.isLate && this.slow !== undefined) continue;
       const suspect = { runNumber, trial, failure };
       const confirmation =
         failure.silence?.isUnderFaults && this.#harmless.has(key)
@@ -66,8 +69,9 @@ export class Examiner {
           : suspects.includes(failure)
             ? await confirm(suspect, this.#context, await gather(suspect))
             : "unrepeated";
-      if (typeof confirmation === "object") return confirmation;
-      await this.#settle(suspect, confirmation);
+      if (typeof confirmation === "string") await this.#settle(suspect, confirmation);
+      else if (failure.isLate) this.slow = confirmation;
+      else return confirmation;
     }
     return undefined;
   }

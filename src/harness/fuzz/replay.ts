@@ -140,12 +140,13 @@ async function judgeRuns(
     over.abort();
     await Promise.all(started);
   }
+  conclusion ??= examiner.slow && (await withoutShrinking(examiner.slow, { ...context, signal }));
   const finding = conclusion?.finding;
   const { undecided, dismissedCount } = examiner;
   const isComplete = finding !== undefined || (checkedCount === runCount && !signal.aborted);
   const result = { finding, conclusion, undecided, dismissedCount, clocks, wasServed, isComplete };
-  const next = larger ?? (finding === undefined && isComplete ? examiner.milder : undefined);
-  if (next === undefined) return result;
+  const next = larger ?? (isComplete ? examiner.milder : undefined);
+  if (next === undefined || finding !== undefined) return result;
   return combine(result, await judgeRuns(next, pool, signal, options, isExclusive));
 }
 

@@ -18,6 +18,7 @@ import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 import {
   cite,
+  FAILED_FINAL_READ,
   overlookedFailures,
   type Citation,
   type Failure,
@@ -26,7 +27,7 @@ import {
 import { getWorkload } from "../workloads/index.ts";
 import { roleOf } from "../plan/requests.ts";
 import { withStorm } from "./storms.ts";
-import { findHangs, withLateness } from "./hangs.ts";
+import { findHangs } from "./hangs.ts";
 
 interface ClassifiedRun extends Omit<CheckedRun, "summary"> {
   readonly outcome?: Pick<Outcome, "violations" | "originMs">;
@@ -64,7 +65,9 @@ export function failuresIn(
     return withStorm(failures, judgedWith.storm, calls);
   }
   if (verdict === undefined) return [];
-  const hangs = findHangs(verdict, calls);
+  const hangs = findHangs(verdict, calls, journal);
+  // Data that a slow final read left unseen is not a failure of its own.
+  const isSlow = hangs.some(({ isLate }) => isLate);
   const failures = [
     // A complete run can have protocol violations, because --faithful continues after one. In such
     // a run, the only violation that counts as a failure is a node's exit.
@@ -73,8 +76,10 @@ export function failuresIn(
       ? [violationFailure({ kind: "early-exit", message: reason }, [])]
       : []),
     ...malformedReplies(calls),
-    ...(journal === undefined ? hangs : withLateness(hangs, journal)),
-    ...workloadFailures(verdict, calls, journal),
+    ...hangs,
+    ...workloadFailures(verdict, calls, journal).filter(
+      ({ type }) => !(isSlow && type === FAILED_FINAL_READ),
+    ),
     ...availabilityFailures(verdict, calls),
   ];
   const ranked = failures.toSorted((a, b) => rank(a) - rank(b));
@@ -87,13 +92,15 @@ export function decidingFailures(failures: readonly Failure[]): readonly Failure
   return deciding.length > 0 ? deciding : failures;
 }
 
-/** A hang can be why a value is missing. A silence comes last, because it is the least certain. */
+/**
+ * A hang can be why a value is missing. A slow final read comes after all of these, and a silence
+ * last, because it is the least certain.
+ */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "hang", "missing", "availability"];
 
 function rank({ kind, silence, isLate }: Failure): number {
-  if (silence !== undefined) return KIND_ORDER.length;
-  // One node's slow final read must not hide another's hang.
-  return KIND_ORDER.indexOf(kind) + (isLate ? 0.5 : 0);
+  if (silence !== undefined) return KIND_ORDER.length + 1;
+  return isLate ? KIND_ORDER.length : KIND_ORDER.indexOf(kind);
 }
 
 /** The exit code that a stored run has if a node exited. */

@@ -23,7 +23,11 @@ import { getWorkload, WORKLOAD_NAMES, type WorkloadName } from "../workloads/ind
 
 const NO_REPLY = { kind: "hang", type: "no-reply", title: "hang" } as const;
 
-export function findHangs(verdict: Verdict, calls: readonly Call[]): Failure[] {
+export function findHangs(
+  verdict: Verdict,
+  calls: readonly Call[],
+  journal?: JournaledRun,
+): readonly Failure[] {
   if (!calls.some(hasTimedOut)) return [];
   const { workload, faults } = verdict;
   const { sendsNoRequest, mayElectLeader } = getWorkload(workload);
@@ -33,21 +37,23 @@ export function findHangs(verdict: Verdict, calls: readonly Call[]): Failure[] {
   const inOrder = sent.toSorted(byInvocation);
   // A node's final reads are concurrent, and each must get a reply, so their order is that of completion.
   const hangs = hasFinalPhase(workload)
-    ? finalHangs(findTails(tellingCalls(workload, sent)))
+    ? withLateness(finalHangs(findTails(tellingCalls(workload, sent))), journal)
     : silentNodes(verdict, findTails(inOrder));
   // One of a user's own requests may block by design, as the acquisition of a lock does.
   if (!WORKLOAD_NAMES.includes(workload) || (mayElectLeader && hangs.length > 0)) return hangs;
-  const hung = new Set(hangs.map(({ node }) => node));
+  const hung = new Set(hangs.filter(({ isLate }) => !isLate).map(({ node }) => node));
   const byType = Map.groupBy(inOrder, ({ invocation }) => invocation.f);
   return [...hangs, ...byType.entries().flatMap(([f, own]) => silentType(verdict, f, own, hung))];
 }
 
-/** Sets `isLate`, and gives a slow final read its own title. */
-export function withLateness(hangs: readonly Failure[], run: JournaledRun): readonly Failure[] {
-  if (hangs.length === 0) return hangs;
+/** Sets a final read's `isLate`, and gives a slow one its own title. */
+function withLateness(
+  hangs: readonly Failure[],
+  run: JournaledRun | undefined,
+): readonly Failure[] {
+  if (hangs.length === 0 || run === undefined) return hangs;
   const finals = findTimeouts(run).filter(({ call }) => call.invocation.isFinal);
   return hangs.map((hang) => {
-    if (hang.silence !== undefined) return { ...hang, isLate: false };
     const own = finals.filter(({ call }) => call.node === hang.node);
     if (own.length > 0 && own.every(({ replyNs }) => replyNs !== undefined))
       return { ...hang, isLate: true, title: "slow final read" };
@@ -132,6 +138,14 @@ function toSilence({ stats, faults }: Verdict, tails: readonly Tail[], f?: strin
   const unsuccessful = operationsWithoutSuccess(stats);
   const isOverlooked = !timeouts.some(({ invocation }) => unsuccessful.includes(invocation.f));
   return [
-    { ...NO_REPLY, text, node, ...cite(firsts), silence: { f, isUnderFaults }, isOverlooked },
+    {
+      ...NO_REPLY,
+      text,
+      node,
+      ...cite(firsts),
+      silence: { f, isUnderFaults },
+      isOverlooked,
+      isLate: false,
+    },
   ];
 }

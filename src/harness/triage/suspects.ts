@@ -50,12 +50,7 @@ export function suspectsIn(
   return [
     ...failures.filter((failure) => !isDueToSlowness(failure)),
     ...(lost === undefined ? [] : [{ ...toUnavailability(lost), isLost: true }]),
-  ].toSorted(byLateness);
-}
-
-/** Sorts slow final reads last. */
-export function byLateness({ isLate: a = false }: Failure, { isLate: b = false }: Failure): number {
-  return Number(a) - Number(b);
+  ].toSorted((a, b) => Number(a.isLate === true) - Number(b.isLate === true));
 }
 
 /** Equal for two failures that are confirmed in the same way, although perhaps at other nodes. */

@@ -1,15 +1,17 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { type Message, Node } from "eddy";
 import { storeTrial } from "../../../src/cli/run/store.ts";
 import { storedJournal } from "../../../src/cli/shrink/journal.ts";
 import { DEFAULT_STORE } from "../../../src/cli/spec/settings.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { checkFile } from "../../../src/harness/store/check.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { logNode, send } from "../../harness/triage/log-node.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { runTrial } from "../../support/runs.ts";
-import { scriptedSpec } from "../../support/spec.ts";
+import { parseSpec, scriptedSpec } from "../../support/spec.ts";
 
 const directory = emptyDirectory();
 
@@ -35,6 +37,26 @@ test.each([
 ])("tells a slow final read from a hang if the bodies %s", async (_, key) => {
   expect(await isLate(await store(key, 5500))).toBe(true);
   expect(await isLate(await store(key, Infinity))).toBe(false);
+});
+
+/** Answers each read only when the next one arrives. */
+const holdsReplies: NodeFactory = (host) => {
+  const node = new Node(host);
+  let held: Message | undefined;
+  node.on("topology", (request) => node.reply(request, { type: "topology_ok" }));
+  node.on("broadcast", (request) => node.reply(request, { type: "broadcast_ok" }));
+  node.on("read", (request) => {
+    if (held) node.reply(held, { type: "read_ok", messages: ["a".repeat(2000)] });
+    held = request;
+  });
+  return node;
+};
+
+test("does not credit a final read with a long reply to an earlier read", async () => {
+  const spec = parseSpec("--virtual --node-count 1 --rate 20 --time-limit 2 --seed 1");
+  const trial = await runTrial(spec, holdsReplies);
+  expect(trial.verdict?.timeoutCount).toBe(2);
+  expect(await isLate(storeTrial(trial, { ...DEFAULT_STORE, directory }))).toBe(false);
 });
 
 test("cannot tell without the journal", async () => {

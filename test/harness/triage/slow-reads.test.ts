@@ -5,7 +5,7 @@ import { describeReplay, replayExitCode } from "../../../src/cli/saved/output.ts
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { conclude, startShrinking } from "../../../src/harness/fuzz/conclude.ts";
 import { judge, replayFinding } from "../../../src/harness/fuzz/replay.ts";
-import { type Pool, type Trial } from "../../../src/harness/pool/pool.ts";
+import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { toArgs } from "../../../src/harness/args.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
@@ -53,8 +53,8 @@ test.each([
 });
 
 describe.each(["virtual time", "real time", "both"])("with %s", (mode) => {
-  function poolOf(node: NodeFactory, onTrial?: (trial: Trial) => void): Pool {
-    const pool = inProcessPool(() => node, { hasRealTime: mode !== "virtual time", onTrial });
+  function poolOf(node: NodeFactory): Pool {
+    const pool = inProcessPool(() => node, { hasRealTime: mode !== "virtual time" });
     if (mode === "real time") pool.fallBack("");
     return pool;
   }
@@ -87,7 +87,31 @@ describe.each(["virtual time", "real time", "both"])("with %s", (mode) => {
     const options = { failure: SAVED_HANG };
     const { finding } = await judge(spec, poolOf(slow), NEVER_ABORTED, options);
     expect(finding?.failure.title).toBe("unavailable");
-    expect(suspectsIn(finding!.trial, spec)[0]?.title).toBe("unavailable");
+    expect(failuresIn(finding!.trial)[0]?.title).toBe("unavailable");
+  });
+
+  test("a slow final read does not hide a silence of the same node", async () => {
+    const spec = scriptedSpec(KAFKA, send("a", 1), send("a", 2));
+    const node = logNode({
+      delayMs: ({ type, count, polled }) =>
+        type === "send" && count > 1 ? Infinity : polled > 0 ? LATE_MS : 0,
+    });
+    const { finding } = await judge(spec, poolOf(node), NEVER_ABORTED);
+    expect(finding?.failure.silence?.f).toBe("send");
+    expect(suspectsIn(finding!.trial, spec).map(({ title }) => title)).toEqual([
+      "hang",
+      "slow final read",
+    ]);
+  });
+
+  test("a slow final read in one run of a replay does not hide a hang in the next", async () => {
+    let count = 0;
+    const pool = inProcessPool(() => (++count === 1 ? slow : hung), {
+      hasRealTime: mode !== "virtual time",
+    });
+    if (mode === "real time") pool.fallBack("");
+    const { finding } = await judge(SENT, pool, NEVER_ABORTED, { runCount: 2 });
+    expect(finding).toMatchObject({ status: "confirmed", runNumber: 2 });
   });
 
   test.each<[string, NodeFactory, "slow" | "confirmed"]>([
@@ -162,8 +186,14 @@ test("a test with a slow final read on n0 and a hang on n1 shrinks to the hang",
 
 test("slow convergence outranks a slow final read, so that it can lengthen a search's runs", async () => {
   const trial = await runTrial(SENT, slow);
-  const [late, missing] = failuresIn(trial).map((failure) =>
-    rankOf({ runNumber: 1, trial, failure, status: "slow" }, SENT),
+  const [read] = failuresIn(trial);
+  const [late, missing] = [read!, { ...read!, kind: "missing", isLate: undefined } as const].map(
+    (failure) => rankOf({ runNumber: 1, trial, failure, status: "slow" }, SENT),
   );
   expect(late).toBeLessThan(missing!);
+});
+
+test("a test with a slow final read shrinks to that, and not to the messages that it left unseen", async () => {
+  const { title, status } = expectShrunk(await shrinkInProcess(toArgs(SENT), slow));
+  expect([title, status]).toEqual(["slow final read", "slow"]);
 });
