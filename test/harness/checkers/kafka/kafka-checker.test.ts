@@ -252,7 +252,7 @@ describe("anomaly descriptions", () => {
       `),
     );
     expect(reasonTexts({ reasons })).toEqual([
-      "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), and no other poll " +
+      "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), and no completed poll " +
         'returned message 1 of key "k".',
     ]);
   });
