@@ -258,7 +258,8 @@ describe("a text either parses completely or is refused", () => {
         const text = parts.join("");
         const error = parseError(`${text}\n`);
         if (error === "none") {
-          expect(parse(`${text}\n9s heal`)).toEqual([...parse(text), ...parse("9s heal")]);
+          const steps = [...parse(text), ...parse("9s heal")];
+          expect(parse(`${text}\n9s heal`)).toEqual(steps.toSorted((a, b) => a.atMs - b.atMs));
         } else expect(error).toMatch(/^line \d+: Step \d+ /u);
       }),
       { numRuns: 500 },
