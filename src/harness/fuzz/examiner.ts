@@ -3,9 +3,10 @@
 import { type Trial } from "../pool/pool.ts";
 import { type RunSpec } from "../spec.ts";
 import { failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
-import { isCleared } from "../triage/clear.ts";
+import { tryToClear } from "../triage/clear.ts";
 import {
   confirm,
+  isDismissed,
   type Confirmation,
   type ConfirmOptions,
   type Finding,
@@ -63,30 +64,43 @@ export class Examiner {
     for (const [key, failure] of distinct) {
       if (failure.isLate && this.slow !== undefined) continue;
       const suspect = { runNumber, trial, failure };
-      const confirmation =
+      const isSuspect = suspects.includes(failure);
+      let confirmation: Confirmation =
         failure.silence?.isUnderFaults && this.#harmless.has(key)
           ? "cleared"
-          : suspects.includes(failure)
+          : isSuspect
             ? await confirm(suspect, this.#context, await gather(suspect))
             : "unrepeated";
-      if (typeof confirmation === "string") await this.#settle(suspect, confirmation);
+      if (confirmation === "unrepeated" && isSaved(failure, this.#saved))
+        confirmation = await this.#recheck(suspect, isSuspect);
+      if (typeof confirmation === "string") this.#settle(suspect, confirmation);
       else if (failure.isLate) this.slow = confirmation;
       else return confirmation;
     }
     return undefined;
   }
 
-  async #settle(suspect: Suspect, confirmation: Exclude<Confirmation, Finding>): Promise<void> {
+  get #isSavedUndecided(): boolean {
+    return this.undecided !== undefined && isSaved(this.undecided.failure, this.#saved);
+  }
+
+  /** A sighting of the saved failure is not dismissed merely because it did not recur. */
+  async #recheck(suspect: Suspect, isSuspect: boolean): Promise<Confirmation> {
+    if (this.#isSavedUndecided) return "inconclusive";
+    const result = await tryToClear(suspect, this.#context);
+    if (result !== "persisted") return result;
+    // For a silence, that rerun was the one that confirmation makes, and a race has recurred in it.
+    if (!isSuspect || suspect.failure.silence === undefined) return "inconclusive";
+    return confirm(suspect, this.#context, { wait: result });
+  }
+
+  #settle(suspect: Suspect, confirmation: Exclude<Confirmation, Finding>): void {
     const { trial, failure } = suspect;
     const isTheSaved = isSaved(failure, this.#saved);
-    const isSettled = this.undecided !== undefined && isSaved(this.undecided.failure, this.#saved);
-    const isDismissed =
-      confirmation === "cleared" ||
-      (confirmation === "unrepeated" &&
-        (!isTheSaved || (!isSettled && (await isCleared(suspect, this.#context)))));
     if (confirmation === "cleared" && !isTheSaved) this.#harmless.add(keyOf(failure));
-    if (isDismissed && !this.#context.signal.aborted) this.dismissedCount++;
-    else if (this.undecided === undefined || (isTheSaved && !isSettled)) this.undecided = suspect;
+    if (isDismissed(confirmation) && !this.#context.signal.aborted) this.dismissedCount++;
+    else if (this.undecided === undefined || (isTheSaved && !this.#isSavedUndecided))
+      this.undecided = suspect;
     this.hasClashed ||= mayBeDueToSharedFiles(trial, failure);
   }
 }

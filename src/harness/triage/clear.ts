@@ -14,12 +14,16 @@ import { citesFinal, endsWithReply, SLOW_REPLY_MS } from "./suspects.ts";
 /** How many reruns it takes to clear a failure, or to give up on seeing it again. */
 const RERUN_COUNT = 3;
 
-export async function isCleared(sighting: Sighting, context: RerunContext): Promise<boolean> {
+/** "persisted" means that a rerun had a timeout that outlasted the wait. */
+export async function tryToClear(
+  sighting: Sighting,
+  context: RerunContext,
+): Promise<"cleared" | "persisted" | "inconclusive"> {
   const wait = await waitForReply(sighting, context);
-  if (wait === "recovered") return true;
-  if (wait === "persisted") return false;
-  if (wait === "absent" && (await needsVoters(sighting, context))) return true;
-  return isDueToSlowMachine(sighting, context);
+  if (wait === "recovered") return "cleared";
+  if (wait === "persisted") return wait;
+  if (wait === "absent" && (await needsVoters(sighting, context))) return "cleared";
+  return (await isDueToSlowMachine(sighting, context)) ? "cleared" : "inconclusive";
 }
 
 /** Looks for a reply after a timeout, in its own run or in a rerun that also times out. */

@@ -36,6 +36,21 @@ describe.each(["virtual", "real"] as const)("in %s time, a silent assign", (cloc
   });
 });
 
+test.each([
+  ["hangs again", ignoring("send", 2), "confirmed"],
+  ["is only slow", logNode({ delayMs: ({ type }) => (type === "send" ? 6000 : 0) }), undefined],
+] as const)(
+  "a saved silence that its first rerun misses is decided by a second, in which the node %s",
+  async (_, second, status) => {
+    const spec = withClock(scriptedSpec(KAFKA, send("a", 1), send("a", 2)), "real");
+    const nodes = [ignoring("send", 2), logNode(), second];
+    const pool = inProcessPool(() => nodes.shift() ?? logNode(), { hasRealTime: true });
+    const failure = { kind: "hang", type: "no-reply", title: "hang" } as const;
+    const { finding, undecided } = await judge(spec, pool, NEVER_ABORTED, { failure });
+    expect([finding?.status, undecided]).toEqual([status, undefined]);
+  },
+);
+
 describe("a client with 100 requests, of which the last timed out", () => {
   const spec = scriptedSpec(KAFKA, ...Array.from({ length: 100 }, (_, msg) => send("a", msg)));
 
