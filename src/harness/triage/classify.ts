@@ -66,8 +66,6 @@ export function failuresIn(
   }
   if (verdict === undefined) return [];
   const hangs = findHangs(verdict, calls, journal);
-  // Data that a slow final read left unseen is not a failure of its own.
-  const isSlow = hangs.some(({ isLate }) => isLate);
   const failures = [
     // A complete run can have protocol violations, because --faithful continues after one. In such
     // a run, the only violation that counts as a failure is a node's exit.
@@ -77,12 +75,11 @@ export function failuresIn(
       : []),
     ...malformedReplies(calls),
     ...hangs,
-    ...workloadFailures(verdict, calls, journal).filter(
-      ({ type }) => !(isSlow && type === FAILED_FINAL_READ),
-    ),
+    ...workloadFailures(verdict, calls, journal),
     ...availabilityFailures(verdict, calls),
   ];
-  const ranked = failures.toSorted((a, b) => rank(a) - rank(b));
+  const isSlow = hangs.some(({ isLate }) => isLate);
+  const ranked = failures.toSorted((a, b) => rank(a, isSlow) - rank(b, isSlow));
   return withStorm(ranked, judgedWith.storm, calls);
 }
 
@@ -93,13 +90,14 @@ export function decidingFailures(failures: readonly Failure[]): readonly Failure
 }
 
 /**
- * A hang can be why a value is missing. A slow final read comes after all of these, and a silence
- * last, because it is the least certain.
+ * A hang can be why a value is missing. A slow final read comes after all of these, followed by
+ * the data that it left unseen. A silence comes last, because it is the least certain.
  */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "hang", "missing", "availability"];
 
-function rank({ kind, silence, isLate }: Failure): number {
-  if (silence !== undefined) return KIND_ORDER.length + 1;
+function rank({ kind, type, silence, isLate }: Failure, hasSlowRead: boolean): number {
+  if (silence !== undefined) return KIND_ORDER.length + 2;
+  if (hasSlowRead && type === FAILED_FINAL_READ) return KIND_ORDER.length + 1;
   return isLate ? KIND_ORDER.length : KIND_ORDER.indexOf(kind);
 }
 

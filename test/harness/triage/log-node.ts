@@ -1,6 +1,6 @@
 /** A kafka node that keeps its logs in memory, and whose replies a test can delay or change. */
 
-import { type Body, Node } from "eddy";
+import { type Body, ErrorCode, Node } from "eddy";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 
 /** A reply that the node is about to send. The request has already taken effect. */
@@ -18,11 +18,15 @@ export interface LogQuirks {
   delayMs?(turn: Turn): number;
   /** True for a message that no poll returns. */
   loses?(key: string, offset: number): boolean;
+  /** True if the reply is an error instead. */
+  rejects?(turn: Turn): boolean;
 }
 
 type Offsets = Readonly<Record<string, number>>;
 
-export function logNode({ delayMs, loses }: LogQuirks = {}): NodeFactory {
+const REJECTION = { type: "error", code: ErrorCode.temporarilyUnavailable };
+
+export function logNode({ delayMs, loses, rejects }: LogQuirks = {}): NodeFactory {
   return (host) => {
     const node = new Node(host);
     const logs = new Map<string, [offset: number, message: unknown][]>();
@@ -51,8 +55,10 @@ export function logNode({ delayMs, loses }: LogQuirks = {}): NodeFactory {
       node.on(type, (request) => {
         const result = handle(request.body);
         const polled = Object.values(result["msgs"] ?? {}).flat().length;
-        const waitMs = delayMs?.({ node: node.id, type, count: ++count, polled }) ?? 0;
-        const reply = (): void => node.reply(request, { type: `${type}_ok`, ...result });
+        const turn = { node: node.id, type, count: ++count, polled };
+        const waitMs = delayMs?.(turn) ?? 0;
+        const body = rejects?.(turn) ? REJECTION : { type: `${type}_ok`, ...result };
+        const reply = (): void => node.reply(request, body);
         if (waitMs === 0) reply();
         else if (waitMs < Infinity) node.after(waitMs, reply);
       });

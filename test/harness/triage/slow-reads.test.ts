@@ -12,6 +12,7 @@ import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { withFailureNamed } from "../../../src/harness/triage/naming.ts";
 import { rankOf } from "../../../src/harness/triage/confirm.ts";
 import { suspectsIn } from "../../../src/harness/triage/suspects.ts";
+import { FAILED_FINAL_READ } from "../../../src/harness/workloads/failure.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { search } from "../../support/search.ts";
 import { parseSpec, scriptedSpec } from "../../support/spec.ts";
@@ -40,6 +41,10 @@ const TWO_NODES = scriptedSpec(
 );
 const slowCommit = logNode({ delayMs: ({ type }) => (type === "commit_offsets" ? LATE_MS : 0) });
 const answersOne = polling(({ count }) => (count === 2 ? LATE_MS : Infinity));
+const rejectsLate = logNode({
+  delayMs: ({ polled }) => (polled > 0 ? LATE_MS : 0),
+  rejects: ({ polled }) => polled > 0,
+});
 const hangsOn = (name: string) => polling(({ node }) => (node === name ? Infinity : LATE_MS));
 
 test.each([
@@ -80,6 +85,18 @@ describe.each(["virtual time", "real time", "both"])("with %s", (mode) => {
     const base = parseSpec(KAFKA);
     const judged = await judge({ ...SENT, latencyMs: 10 }, poolOf(node), NEVER_ABORTED, { base });
     expect([judged.finding?.status, judged.undecided]).toEqual([status, undefined]);
+  });
+
+  test.each<[string, NodeFactory, number]>([
+    ["rejects it late", rejectsLate, 2],
+    ["answers it late", slow, 2],
+    ["answers it in time", logNode(), 0],
+  ])("the harsh replay of a failed final poll, on a node that %s", async (_, node, exitCode) => {
+    const failure = { kind: "missing", type: FAILED_FINAL_READ, title: "" } as const;
+    const base = parseSpec(`${KAFKA} --concurrency 1`);
+    const saved = { spec: TWO_CLIENTS, base, failure, runCount: 1, path: "" };
+    const replay = await replayFinding(saved, poolOf(node), NEVER_ABORTED, { runCount: 1 });
+    expect(replayExitCode(replay)).toBe(exitCode);
   });
 
   test("a slow final read does not hide a missed availability goal in its run", async () => {
