@@ -89,9 +89,7 @@ export class Examiner {
     if (this.#isSavedUndecided) return "inconclusive";
     const result = await tryToClear(suspect, this.#context);
     if (result !== "persisted") return result;
-    // For a silence, that rerun was the one that confirmation makes, and a race has recurred in it.
-    if (!isSuspect || suspect.failure.silence === undefined) return "inconclusive";
-    return confirm(suspect, this.#context, { wait: result });
+    return isSuspect ? confirm(suspect, this.#context, { wait: result }) : "inconclusive";
   }
 
   #settle(suspect: Suspect, confirmation: Exclude<Confirmation, Finding>): void {

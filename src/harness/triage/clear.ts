@@ -14,14 +14,15 @@ import { citesFinal, endsWithReply, SLOW_REPLY_MS } from "./suspects.ts";
 /** How many reruns it takes to clear a failure, or to give up on seeing it again. */
 const RERUN_COUNT = 3;
 
-/** "persisted" means that a rerun had a timeout that outlasted the wait. */
+/** "persisted" means that a silence outlasted further requests, as its confirmation requires. */
 export async function tryToClear(
   sighting: Sighting,
   context: RerunContext,
 ): Promise<"cleared" | "persisted" | "inconclusive"> {
   const wait = await waitForReply(sighting, context);
   if (wait === "recovered") return "cleared";
-  if (wait === "persisted") return wait;
+  if (wait === "persisted")
+    return sighting.failure.silence && needsRequests(sighting) ? wait : "inconclusive";
   if (wait === "absent" && (await needsVoters(sighting, context))) return "cleared";
   return (await isDueToSlowMachine(sighting, context)) ? "cleared" : "inconclusive";
 }
@@ -37,7 +38,7 @@ async function waitForReply(sighting: Sighting, context: RerunContext): Promise<
     ? endsWithReply(timeouts, failure)
     : timeouts.every(({ replyNs }) => replyNs !== undefined);
   if (hasReply) return "recovered";
-  const extend = isHang && !citesFinal(failure, trial.history) ? keepAsking : awaitReplies;
+  const extend = needsRequests(sighting) ? keepAsking : awaitReplies;
   const isRealTime = trial.spec.clock === "real";
   const options = { isRealTime, isExclusive: trial.mayHaveSharedFiles === true };
   for (let count = isRealTime ? RERUN_COUNT : 1; count > 0; count--) {
@@ -45,6 +46,11 @@ async function waitForReply(sighting: Sighting, context: RerunContext): Promise<
     if (wait !== "absent") return wait;
   }
   return "absent";
+}
+
+/** True if the rerun sends further requests, instead of only waiting for replies. */
+function needsRequests({ trial, failure }: Sighting): boolean {
+  return failure.kind === "hang" && !citesFinal(failure, trial.history);
 }
 
 /**

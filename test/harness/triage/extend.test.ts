@@ -51,6 +51,28 @@ test.each([
   },
 );
 
+test("a saved silence is not confirmed by a rerun that sent no further requests", async () => {
+  const spec = scriptedSpec(`${KAFKA} --concurrency 2`, send("a", 1), send("a", 2));
+  // The last final poll times out before an earlier one completes, so this is a silence.
+  const slow = logNode({
+    pageSize: 1,
+    delayMs: ({ type, count }) =>
+      type === "poll" && count === 4
+        ? 60_000
+        : ["poll", "commit_offsets"].includes(type)
+          ? 3000
+          : 0,
+  });
+  const nodes = [slow, logNode(), ignoring("poll", 1)];
+  const pool = inProcessPool(() => nodes.shift() ?? logNode(), { hasRealTime: true });
+  const failure = { kind: "hang", type: "no-reply", title: "hang" } as const;
+  const judged = await judge(withClock(spec, "real"), pool, NEVER_ABORTED, { failure });
+  expect([judged.finding?.status, judged.undecided?.failure.silence?.f]).toEqual([
+    undefined,
+    "poll",
+  ]);
+});
+
 describe("a client with 100 requests, of which the last timed out", () => {
   const spec = scriptedSpec(KAFKA, ...Array.from({ length: 100 }, (_, msg) => send("a", msg)));
 

@@ -20,13 +20,15 @@ export interface LogQuirks {
   loses?(key: string, offset: number): boolean;
   /** True if the reply is an error instead. */
   rejects?(turn: Turn): boolean;
+  /** The most messages of one key that a poll returns. */
+  readonly pageSize?: number;
 }
 
 type Offsets = Readonly<Record<string, number>>;
 
 const REJECTION = { type: "error", code: ErrorCode.temporarilyUnavailable };
 
-export function logNode({ delayMs, loses, rejects }: LogQuirks = {}): NodeFactory {
+export function logNode({ delayMs, loses, rejects, pageSize }: LogQuirks = {}): NodeFactory {
   return (host) => {
     const node = new Node(host);
     const logs = new Map<string, [offset: number, message: unknown][]>();
@@ -39,7 +41,7 @@ export function logNode({ delayMs, loses, rejects }: LogQuirks = {}): NodeFactor
       poll({ offsets }) {
         const pages = Object.entries(offsets as Offsets).map(([key, start]) => {
           const page = logs.get(key)?.filter(([at]) => at >= start && !loses?.(key, at)) ?? [];
-          return [key, page] as const;
+          return [key, page.slice(0, pageSize)] as const;
         });
         return { msgs: Object.fromEntries(pages.filter(([, page]) => page.length > 0)) };
       },
