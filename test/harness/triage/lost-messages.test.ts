@@ -1,4 +1,4 @@
-/** A poll whose commit times out has returned its messages, although the history lacks them. */
+/** A commit that times out keeps its poll out of the history, but makes no client skip a message. */
 
 import { describe, expect, test } from "bun:test";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
@@ -15,7 +15,7 @@ const KAFKA = "-w kafka --node-count 1";
 const POLL = [ask({ type: "assign", keys: ["a", "b"] }), ask({ type: "poll" })];
 const SENDS = [send("a", 1), send("a", 2), send("b", 1), send("b", 2)];
 
-/** The second poll starts at the committed offsets, and so skips message 1 of each key. */
+/** If the first poll times out, a new client makes the second. */
 const HARSH = scriptedSpec(`${KAFKA} --latency 10`, ...SENDS, ...POLL, ...POLL);
 
 /** The first commit times out, and so does the final poll. */
@@ -29,23 +29,30 @@ function slowLog(commitMs: number, quirks: LogQuirks = {}): NodeFactory {
   });
 }
 
-test("the history alone shows a lost message", async () => {
-  const trial = await runTrial(HARSH, slowLog(6000));
-  const { recording: _, ...tested } = trial;
-  expect(failuresIn(tested)[0]?.text).toEndWith("but no completed poll returned the message.");
-  expect(trial.summary.validity).toBe(false);
+test("the next client polls the messages again, so the history lacks none", async () => {
+  const { verdict } = await runTrial(HARSH, slowLog(6000));
+  expect([verdict?.timeoutCount, verdict?.workloadVerdict.validity]).toEqual([2, true]);
 });
 
+/** Drops the first message of key "b" after this many polls have returned it. */
+function dropping(pollCount: number): NodeFactory {
+  return (host) => {
+    let count = 0;
+    const loses = (key: string, offset: number): boolean =>
+      key === "b" && offset === 0 && ++count > pollCount;
+    return slowLog(6000, { loses })(host);
+  };
+}
+
 describe.each(["virtual", "real"] as const)("in %s time, a message", (clock) => {
-  test.each<[string, LogQuirks, unknown]>([
-    ["is not lost if the journal has it in the reply to a poll", {}, undefined],
-    [
-      "is lost if no reply has it, although one has the same value for another key",
-      { loses: (key, offset) => key === "b" && offset === 0 },
-      expect.stringMatching(/^Message 1 of key "b" was lost/u),
-    ],
-  ])("%s", async (_, quirks, text) => {
-    const pool = inProcessPool(() => slowLog(6000, quirks), { hasRealTime: true });
+  const lost: unknown = expect.stringMatching(/^Message 1 of key "b" was lost/u);
+
+  test.each<[string, NodeFactory, unknown]>([
+    ["is not lost because its commit timed out", slowLog(6000), undefined],
+    ["is lost if no poll returns it", dropping(0), lost],
+    ["is lost if the node drops it after a poll whose commit timed out", dropping(1), lost],
+  ])("%s", async (_, node, text) => {
+    const pool = inProcessPool(() => node, { hasRealTime: true });
     const options = { base: parseSpec(KAFKA) };
     const judged = await judge(withClock(HARSH, clock), pool, NEVER_ABORTED, options);
     expect<unknown>([judged.finding?.failure.text, judged.undecided]).toEqual([text, undefined]);
@@ -61,12 +68,13 @@ test.each([
   const linked = linkRun(trial, { ...failuresIn(trial)[0]!, atFault: [0], proof: [] });
   let shownCount = 0;
   for (let maxRows = 1; maxRows <= 16; maxRows++) {
-    const texts = buildTimeline(linked, [], maxRows).map(({ text }) => text);
-    const index = texts.findIndex((text) => text.startsWith('poll {"a":0'));
+    const rows = buildTimeline(linked, [], maxRows);
+    // Later polls have the same text.
+    const index = rows.findIndex(({ text, atMs = 0 }) => text.startsWith("poll ") && atMs < 5000);
     if (index < 0) continue;
     shownCount++;
-    expect(texts[index + 1]).toStartWith("commit_offsets ");
-    expect(texts[index + 1]).toMatch(ending);
+    expect(rows[index + 1]?.text).toStartWith("commit_offsets ");
+    expect(rows[index + 1]?.text).toMatch(ending);
   }
   expect(shownCount).toBeGreaterThan(1);
 });

@@ -179,7 +179,7 @@ function scriptedNode(...replies: string[]): { sendRequest: SendRequest; request
 const COMMITTED = '{"type":"commit_offsets_ok"}';
 
 describe("KafkaClient", () => {
-  test("commits the last offset it polled and resumes after it", async () => {
+  test("starts from 0 whatever was committed, commits the last offset it polled and resumes after it", async () => {
     const { sendRequest, requests } = scriptedNode(
       '{"type":"list_committed_offsets_ok","offsets":{"a":3}}',
       '{"type":"poll_ok","msgs":{"a":[[3,"x"],[5,"y"]],"b":[]}}',
@@ -194,7 +194,7 @@ describe("KafkaClient", () => {
     expect(highest).toEqual(new Map([["a", 5]]));
     expect(requests).toEqual([
       '{"type":"list_committed_offsets","keys":["a","b"]}',
-      '{"type":"poll","offsets":{"a":3,"b":0}}',
+      '{"type":"poll","offsets":{"a":0,"b":0}}',
       '{"type":"commit_offsets","offsets":{"a":5}}',
       '{"type":"poll","offsets":{"a":6,"b":0}}',
     ]);
@@ -217,9 +217,17 @@ describe("KafkaClient", () => {
     await client.poll(sendRequest);
     expect(requests.filter((body) => body.includes('"poll"'))).toEqual([
       '{"type":"poll","offsets":{"a":0}}',
-      '{"type":"poll","offsets":{"b":4,"a":8}}',
+      '{"type":"poll","offsets":{"b":0,"a":8}}',
       '{"type":"poll","offsets":{"a":0}}',
     ]);
+  });
+
+  test("rejects malformed committed offsets, although it does not use them", async () => {
+    const { sendRequest } = scriptedNode(
+      '{"type":"list_committed_offsets_ok","offsets":{"a":null}}',
+    );
+    const assigned = new KafkaClient().assign(sendRequest, ["a"], false);
+    await expect(assigned).rejects.toMatchObject({ kind: "malformed" });
   });
 
   test("handles offsets beyond 2^53 exactly", async () => {
