@@ -1,4 +1,4 @@
-/** A final read that is answered late is slow. One that is not answered is a hang. */
+/** A final read that is answered late is slow. One with a late error or no reply is a hang. */
 
 import { describe, expect, test } from "bun:test";
 import { describeReplay, replayExitCode } from "../../../src/cli/saved/output.ts";
@@ -45,6 +45,10 @@ const rejectsLate = logNode({
   delayMs: ({ polled }) => (polled > 0 ? LATE_MS : 0),
   rejects: ({ polled }) => polled > 0,
 });
+const rejectsCommitLate = logNode({
+  delayMs: ({ type }) => (type === "commit_offsets" ? LATE_MS : 0),
+  rejects: ({ type }) => type === "commit_offsets",
+});
 const hangsOn = (name: string) => polling(({ node }) => (node === name ? Infinity : LATE_MS));
 
 test.each([
@@ -67,6 +71,8 @@ describe.each(["virtual time", "real time", "both"])("with %s", (mode) => {
   test.each<[string, RunSpec, NodeFactory, string, number]>([
     ["has a late reply", TWO_CLIENTS, slow, "slow final read", 2],
     ["has a late reply to its commit", SENT, slowCommit, "slow final read", 2],
+    ["has a late error", TWO_CLIENTS, rejectsLate, "hang", 1],
+    ["has a late error for its commit", SENT, rejectsCommitLate, "hang", 1],
     ["has no reply", SENT, hung, "hang", 1],
     ["has no reply, although another has a late one", TWO_CLIENTS, answersOne, "hang", 1],
     ["has no reply on n0, and a late one on n1", TWO_NODES, hangsOn("n0"), "hang", 1],
@@ -80,6 +86,7 @@ describe.each(["virtual time", "real time", "both"])("with %s", (mode) => {
 
   test.each([
     ["dismisses a slow final read", slow, undefined],
+    ["dismisses a late error, which still ends a silence", rejectsLate, undefined],
     ["confirms a hang", hung, "confirmed"],
   ] as const)("a harsh run %s", async (_, node, status) => {
     const base = parseSpec(KAFKA);
