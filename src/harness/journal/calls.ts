@@ -2,15 +2,8 @@
 
 import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
 import { type Trial } from "../pool/pool.ts";
-import { type Outcome } from "../run/outcome.ts";
 import { getWorkload } from "../workloads/index.ts";
 import { type Exchange, type Message } from "./exchanges.ts";
-
-/** A history and its journal, such as a trial's. */
-export interface JournaledRun extends Pick<Trial, "history" | "recording"> {
-  readonly spec: Pick<Trial["spec"], "workload" | "nodes" | "concurrency">;
-  readonly outcome: Pick<Outcome, "originMs">;
-}
 
 export interface LinkedCalls {
   /** The calls that sent a request, in invocation order. */
@@ -20,7 +13,7 @@ export interface LinkedCalls {
   readonly timedOut: ReadonlyMap<Call, Exchange>;
 }
 
-export function linkCalls(trial: JournaledRun, exchanges: readonly Exchange[]): LinkedCalls {
+export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedCalls {
   const { workload, nodes, concurrency } = trial.spec;
   const { sendsNoRequest } = getWorkload(workload);
   const calls = pairCalls(trial.history, nodes, concurrency)
@@ -42,12 +35,12 @@ export function linkCalls(trial: JournaledRun, exchanges: readonly Exchange[]): 
 }
 
 /** Converts a time in the journal to one in the history, rounding it as the history does. */
-export function historyTimeNs({ outcome }: JournaledRun, timeMs: number): number {
+export function historyTimeNs({ outcome }: Trial, timeMs: number): number {
   return Math.round((timeMs - outcome.originMs) * 1e6);
 }
 
 /** A call that timed out may still have had a timely reply, if it sends several requests. */
-export function isAfterTimeout(trial: JournaledRun, call: Call, reply: Message): boolean {
+export function isAfterTimeout(trial: Trial, call: Call, reply: Message): boolean {
   return hasTimedOut(call) && historyTimeNs(trial, reply.timeMs) >= call.completion.timeNs;
 }
 
@@ -56,7 +49,7 @@ export function isAfterTimeout(trial: JournaledRun, call: Call, reply: Message):
  * the call is invoked, so the requests are in the same order as `calls`, which is invocation order.
  */
 function findRequests(
-  trial: JournaledRun,
+  trial: Trial,
   calls: readonly Call[],
   exchanges: readonly Exchange[],
 ): ReadonlyMap<Call, Exchange> {
