@@ -1,4 +1,4 @@
-/** A search does not pass a node that never served one type of request. */
+/** A search does not pass a node that never served one type of operation. */
 
 import { describe, expect, test } from "bun:test";
 import { Coverage } from "../../../src/harness/fuzz/coverage.ts";
