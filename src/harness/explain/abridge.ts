@@ -111,7 +111,7 @@ export function abridge(
   const byCall = Map.groupBy(operations, ({ call }) => call);
   const keep = (candidates: readonly Entry[]): void => {
     for (const entry of candidates) {
-      // Without its second entry, an operation that timed out would seem to have succeeded.
+      // Without its second entry, an operation that failed would seem to have succeeded.
       const added = (byCall.get(entry.call) ?? [entry]).filter((one) => !kept.has(one));
       if (kept.size + added.length <= maxRows) for (const one of added) kept.add(one);
     }

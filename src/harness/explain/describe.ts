@@ -112,7 +112,7 @@ function describeFields(fields: PacketContent): string {
   return excerpt(texts.join(" "), MAX_FIELDS_LENGTH);
 }
 
-function describeError({ code }: PacketContent): string {
+export function describeError({ code }: PacketContent): string {
   return `error ${show(code)} ${ERROR_NAMES.get(code) ?? ""}`.trim();
 }
 

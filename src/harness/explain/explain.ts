@@ -4,6 +4,7 @@
  */
 
 import { isClient } from "../../node/message.ts";
+import { hasTimedOut } from "../history/calls.ts";
 import { formatDuration, pluralize, toSentence } from "../history/text.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
 import { type Recording } from "../run/recording.ts";
@@ -15,6 +16,7 @@ import { NONLINEARIZABLE, type Failure } from "../workloads/failure.ts";
 import { toSpec } from "../plan/plan.ts";
 import { planFromHistory } from "../plan/recorded-plan.ts";
 import { failuresIn, isSameFailure } from "../triage/classify.ts";
+import { commitCause } from "./commit-cause.ts";
 import { PROBE_OFFSET, probePlans, type FailedAttempt, type Evidence } from "./evidence.ts";
 import { linkRun, type LinkedRun } from "./operations.ts";
 import { serviceCause } from "./service-cause.ts";
@@ -86,7 +88,9 @@ function withFullProof(attempt: FailedAttempt<Trial>): FailedAttempt<Trial> {
 function explainAttempt(evidence: Evidence<Trial>, shown: FailedAttempt<Trial>): Explanation {
   const { plan, failure, run } = shown;
   const linked = linkRun(run, failure);
-  const proven = isComplete(run.recording) ? serviceCause(linked) : undefined;
+  const proven = isComplete(run.recording)
+    ? (commitCause(linked) ?? serviceCause(linked))
+    : undefined;
   const symptom = toSentence(failure.text, run.spec.nodes);
   const lineCount = symptom.split("\n").reduce((sum, line) => sum + Math.ceil(line.length / 80), 0);
   const maxRows = Math.max(MIN_ROWS, Math.min(MAX_ROWS, MAX_LINES - lineCount));
@@ -101,9 +105,9 @@ function explainAttempt(evidence: Evidence<Trial>, shown: FailedAttempt<Trial>):
   };
 }
 
-function describeLateReply({ atFault, timedOut }: LinkedRun): string | undefined {
-  for (const call of atFault) {
-    const { request, reply } = timedOut.get(call) ?? {};
+function describeLateReply({ atFault, failed }: LinkedRun): string | undefined {
+  for (const call of atFault.filter(hasTimedOut)) {
+    const { request, reply } = failed.get(call) ?? {};
     if (!request || !reply) continue;
     const delay = formatDuration(reply.timeMs - request.timeMs);
     return `${reply.src} replied after ${delay}, when the client had already timed out.`;

@@ -65,14 +65,14 @@ export function buildTimeline(
 
 /**
  * Gives identical exchanges one entry, unless that would hide an order that matters. An operation
- * has its own entry, unless it is a repeated final one that is not cited, and a second entry if a
- * later request of it timed out. No entry spans the start or end of an operation at fault, or an
- * update of the service that it calls.
+ * has its own entry, unless it is a repeated final one that is not cited. One that failed on a later
+ * request always has two. No entry spans the start or end of an operation at fault, or an update of
+ * the service that it calls.
  */
 function groupExchanges(run: LinkedRun): Entry[] {
-  const { trial, calls, exchanges, requests, timedOut, atFault } = run;
+  const { trial, calls, exchanges, requests, failed, atFault } = run;
   const cited = new Set(citedRequests(run));
-  const callOf = new Map([...requests, ...timedOut].map(([call, exchange]) => [exchange, call]));
+  const callOf = new Map([...requests, ...failed].map(([call, exchange]) => [exchange, call]));
   const suspects = atFault.slice(-MAX_ROWS).flatMap((call) => requests.get(call) ?? []);
   // Within one instant, a message follows the latest invocation, and so any fault before that.
   const turns = new Map(calls.toReversed().map(({ invocation: op }) => [op.timeNs, op.index]));
@@ -90,7 +90,8 @@ function groupExchanges(run: LinkedRun): Entry[] {
       updates.set(dest, { id: request.id, identity });
     }
     const during = suspects.findLastIndex((one) => isSentDuring(request, one));
-    const isAlone = isClient(src) && !(call?.invocation.isFinal && !cited.has(exchange));
+    const hasTwo = call && failed.has(call) && failed.get(call) !== requests.get(call);
+    const isAlone = isClient(src) && (!call?.invocation.isFinal || cited.has(exchange) || hasTwo);
     const key = isAlone ? exchange : `${during} ${call?.type} ${updates.get(dest)?.id} ${identity}`;
     const index = turns.get(timeNs) ?? trial.history.length;
     groups.getOrInsert(key, { timeNs, index, call, exchanges: [] }).exchanges.push(exchange);

@@ -9,8 +9,8 @@ export interface LinkedCalls {
   /** The calls that sent a request, in invocation order. */
   readonly calls: readonly Call[];
   readonly requests: ReadonlyMap<Call, Exchange>;
-  /** For each call that timed out, the request that did. That is its last, if it sent several. */
-  readonly timedOut: ReadonlyMap<Call, Exchange>;
+  /** The last request of each call that did not succeed, unless the journal is cut off before. */
+  readonly failed: ReadonlyMap<Call, Exchange>;
 }
 
 export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedCalls {
@@ -21,17 +21,7 @@ export function linkCalls(trial: Trial, exchanges: readonly Exchange[]): LinkedC
     .toSorted((a, b) => a.invocation.index - b.invocation.index);
   const own = exchanges.filter(({ isFromClient }) => isFromClient);
   const requests = findRequests(trial, calls, own);
-  const byClient = Map.groupBy(own, ({ request }) => request.src);
-  const timedOut = new Map<Call, Exchange>();
-  for (const [call, first] of requests.entries().filter(([one]) => hasTimedOut(one))) {
-    const last = byClient
-      .get(first.request.src)
-      ?.findLast(({ request }) => historyTimeNs(trial, request.timeMs) < call.completion.timeNs);
-    // A journal that is cut off may end with an earlier request, whose reply came in time.
-    const isTimely = last?.reply !== undefined && !isAfterTimeout(trial, call, last.reply);
-    if (last && !(isTimely && trial.recording.omittedEvents > 0)) timedOut.set(call, last);
-  }
-  return { calls, requests, timedOut };
+  return { calls, requests, failed: findFailed(trial, requests, own) };
 }
 
 /** Converts a time in the journal to one in the history, rounding it as the history does. */
@@ -67,4 +57,31 @@ function findRequests(
     if (next !== undefined) requests.set(call, next);
   }
   return requests;
+}
+
+/** A call's later requests are its client's next ones, for as long as they have the expected types. */
+function findFailed(
+  trial: Trial,
+  requests: LinkedCalls["requests"],
+  exchanges: readonly Exchange[],
+): LinkedCalls["failed"] {
+  const { messageTypes } = getWorkload(trial.spec.workload).requests;
+  const { events, omittedEvents } = trial.recording;
+  const cutOffNs = omittedEvents > 0 ? historyTimeNs(trial, events.at(-1)?.timeMs ?? 0) : Infinity;
+  const byClient = Map.groupBy(exchanges, ({ request }) => request.src);
+  const successors = new Map(
+    byClient.values().flatMap((own) => own.map((one, index) => [one, own[index + 1]] as const)),
+  );
+  const failed = new Map<Call, Exchange>();
+  for (const [call, first] of requests) {
+    if (call.type === "ok" || call.completion.timeNs >= cutOffNs) continue;
+    let last = first;
+    for (const type of messageTypes?.[call.invocation.f]?.slice(1) ?? []) {
+      const next = successors.get(last);
+      if (next?.request.content["type"] !== type) break;
+      last = next;
+    }
+    failed.set(call, last);
+  }
+  return failed;
 }

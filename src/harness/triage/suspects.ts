@@ -4,7 +4,7 @@ import { isClient } from "../../node/message.ts";
 import { FAILED_CHECK } from "../custom/workload.ts";
 import { pairCalls, type Call, hasTimedOut } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
-import { findTimeouts, type Timeout } from "../journal/replies.ts";
+import { findTimeouts, makeRequestNamer, type Timeout } from "../journal/replies.ts";
 import { type Trial } from "../pool/pool.ts";
 import { failuresIn, isTimeout, toUnavailability } from "./classify.ts";
 import { FAILED_FINAL_READ, type Failure } from "../workloads/failure.ts";
@@ -46,10 +46,11 @@ export function suspectsIn(
     if (failure.type === "unanswered" && mayHaveMissedLeader(spec, calls)) return true;
     return !isMild(trial, base, maxRate);
   };
+  const nameRequest = makeRequestNamer(spec.workload, trial);
   const [lost] = spec.availability === "total" ? findUnanswered(trial, timeouts, base) : [];
   return [
     ...failures.filter((failure) => !isDueToSlowness(failure)),
-    ...(lost === undefined ? [] : [{ ...toUnavailability(lost), isLost: true }]),
+    ...(lost === undefined ? [] : [{ ...toUnavailability(lost, nameRequest), isLost: true }]),
   ].toSorted((a, b) => Number(a.isLate === true) - Number(b.isLate === true));
 }
 

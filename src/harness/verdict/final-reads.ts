@@ -15,6 +15,7 @@ import {
 import { EdnList, ednMap } from "../history/edn.ts";
 import { describeFirstFew, formatList, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
+import { nameRequests } from "../workloads/requests.ts";
 import { type Workload } from "../workloads/workload.ts";
 
 /** A node whose final read timed out, although the node was neither killed nor paused then. */
@@ -136,7 +137,16 @@ export function findUnreadNodes(
  * Describes the unresponsive nodes. For example: "n1 stopped replying after 2.0 s, so its final
  * read timed out and its final state is unknown".
  */
-export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNode[]): string {
+export function describeUnresponsiveNodes(
+  { requests }: Workload,
+  unresponsive: readonly UnresponsiveNode[],
+): string {
+  const f = unresponsive[0]?.read.invocation.f ?? "";
+  // If the read has several requests, the node may have answered the first in time.
+  if (requests.messageTypes?.[f] !== undefined) {
+    const nodes = formatNodes(unresponsive.map(({ node }) => node));
+    return `a final ${nameRequests(requests, f)} timed out on ${nodes}`;
+  }
   const silent = unresponsive.filter(hasStoppedReplying);
   const others = unresponsive.filter((node) => !hasStoppedReplying(node)).map(({ node }) => node);
   const parts: string[] = [];

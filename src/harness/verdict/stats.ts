@@ -227,16 +227,23 @@ export function totalErrorCount(errors: readonly ErrorCount[]): number {
 export function formatError(error: Edn): string {
   if (error === NET_TIMEOUT) return "timeout";
   if (typeof error === "string") {
-    // For a malformed reply, Maelstrom's message has the request and the whole schema before the
-    // cause. Keep only the cause.
-    const [, cause = ""] = /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error) ?? [];
-    if (cause !== "") return `malformed reply: ${cause}`;
-    return error.replace(/^indeterminate: Malformed RPC response/u, "malformed reply");
+    const defect = findMalformation(error);
+    return defect === undefined ? error : `malformed reply: ${defect}`;
   }
   return (isVector(error) ? error : [error])
     .filter((item) => item !== null)
     .map((item) => (item instanceof Keyword ? item.name : writeEdn(item)))
     .join(" ");
+}
+
+/** What was wrong with the reply, if an operation's `:error` is about a malformed one. */
+export function findMalformation(error: Edn): string | undefined {
+  if (typeof error !== "string") return undefined;
+  // Maelstrom's message has the request and the whole schema before the cause.
+  return (
+    /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error)?.[1] ||
+    /^indeterminate: Malformed RPC response[:.] ([^]*)/u.exec(error)?.[1]
+  );
 }
 
 /**

@@ -16,6 +16,7 @@ import { type FaultTotal } from "../run/faults/fault-records.ts";
 import { FAULT_KINDS } from "../run/faults/kinds.ts";
 import { type CasCount } from "../run/services.ts";
 import { getWorkload } from "../workloads/index.ts";
+import { nameRequests } from "../workloads/requests.ts";
 import { type LimitVerdict } from "./challenge.ts";
 import { totalErrorCount, operationsWithoutSuccess, type ErrorCount } from "./stats.ts";
 import { type Verdict } from "./verdict.ts";
@@ -91,10 +92,16 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
  * Lists the errors that the summary does not report elsewhere. The summary already reports timeouts
  * and each kind of operation that never succeeded, so those errors are left out.
  */
-function describeErrors({ stats, errors }: Verdict): string {
+function describeErrors({ workload, stats, errors }: Verdict): string {
+  const { requests } = getWorkload(workload);
   const neverSucceeded = new Set(operationsWithoutSuccess(stats));
   const unreported = errors.filter(({ f, isTimeout }) => !isTimeout && !neverSucceeded.has(f));
-  return formatErrors(unreported.map((error) => ({ ...error, text: `${error.f}: ${error.text}` })));
+  return formatErrors(
+    unreported.map((error) => ({
+      ...error,
+      text: `${nameRequests(requests, error.f)}: ${error.text}`,
+    })),
+  );
 }
 
 function describeServerMessages({

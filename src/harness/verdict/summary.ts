@@ -20,6 +20,7 @@ import {
 import { describeException } from "../run/logged-exceptions.ts";
 import { type Outcome } from "../run/outcome.ts";
 import { getWorkload } from "../workloads/index.ts";
+import { nameRequests } from "../workloads/requests.ts";
 import { describeSilentNodes, describeUnresponsiveNodes } from "./final-reads.ts";
 import { formatError, operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
@@ -218,7 +219,7 @@ function explainUnknown(verdict: Verdict): string {
     return `a client sent ${body} to ${node}. The ${workload} workload has no such request, so its effect cannot be checked.`;
   }
   if (verdict.unresponsiveNodes.length > 0 && verdict.isFaithful === false) {
-    return `${describeUnresponsiveNodes(verdict.unresponsiveNodes)}.`;
+    return `${describeUnresponsiveNodes(getWorkload(workload), verdict.unresponsiveNodes)}.`;
   }
   if (workloadVerdict.validity === "unknown")
     return `${workloadVerdict.unknownText ?? "there is nothing to check"}.`;
@@ -249,7 +250,8 @@ function listReasons(verdict: Verdict): Reason[] {
   const reasons: Reason[] = [];
   for (const f of operationsWithoutSuccess(stats)) {
     const causes = formatErrors(errors.filter((error) => error.f === f));
-    reasons.push({ text: causes === "" ? `no ${f} succeeded` : `no ${f} succeeded: ${causes}` });
+    const text = `no ${f} succeeded${noteRequests(verdict, f)}`;
+    reasons.push({ text: causes === "" ? text : `${text}: ${causes}` });
   }
   if (workloadVerdict.validity === false && sentNoServerMessages(verdict)) {
     reasons.push({ text: NO_SERVER_MESSAGES });
@@ -265,7 +267,14 @@ function listReasons(verdict: Verdict): Reason[] {
   return reasons;
 }
 
-function explainUnavailability({ availability, firstUnavailable: call }: Verdict): Reason {
+/** Empty if the operation has the name of its only request. */
+function noteRequests({ workload }: Verdict, f: string): string {
+  const names = nameRequests(getWorkload(workload).requests, f);
+  return names === f ? "" : ` (request: ${names})`;
+}
+
+function explainUnavailability(verdict: Verdict): Reason {
+  const { availability, firstUnavailable: call } = verdict;
   const percent = formatPercentDown(availability.okFraction ?? 1);
   const text = `only ${percent} of operations succeeded, below the --availability target`;
   if (call === undefined) return { text };
@@ -275,7 +284,7 @@ function explainUnavailability({ availability, firstUnavailable: call }: Verdict
   const cause = error === undefined ? "" : `: ${excerpt(formatError(error))}`;
   const result = hasTimedOut(call) ? "timed out" : `failed${cause}`;
   return {
-    text: `${text}. First unsuccessful operation: ${request}, sent to ${formatNode(call.node)} at ${formatSeconds(timeNs)} s, which ${result}`,
+    text: `${text}. First unsuccessful operation: ${request}${noteRequests(verdict, f)}, sent to ${formatNode(call.node)} at ${formatSeconds(timeNs)} s, which ${result}`,
     calls: [call],
   };
 }
@@ -315,12 +324,15 @@ function listCaveats(verdict: Verdict): string[] {
 
 /** Names the nodes that never answered, and those whose final state is unknown. */
 function describeMissingReplies({
+  workload,
   unresponsiveNodes,
   silentNodes,
   unreadNodes,
 }: Verdict): string[] {
   const findings =
-    unresponsiveNodes.length > 0 ? [describeUnresponsiveNodes(unresponsiveNodes)] : [];
+    unresponsiveNodes.length > 0
+      ? [describeUnresponsiveNodes(getWorkload(workload), unresponsiveNodes)]
+      : [];
   const described = new Set(unresponsiveNodes.map(({ node }) => node));
   const silent = silentNodes.filter(([node]) => !described.has(node));
   if (silent.length > 0) findings.push(describeSilentNodes(silent));

@@ -56,6 +56,14 @@ export interface Samples {
   readonly read?: PacketContent;
 }
 
+/**
+ * Names the requests of operation `f`, as in "poll or commit_offsets". A node has handlers for
+ * these, and a history does not record which of them failed.
+ */
+export function nameRequests({ messageTypes }: Requests, f: string): string {
+  return messageTypes?.[f]?.join(" or ") ?? f;
+}
+
 /** Formats a request as its type, the values of its other fields, and its result if given. */
 export function describeRequest({ type, ...fields }: PacketContent, result?: unknown): string {
   return withResult([type, ...Object.values(fields).map(show)].join(" "), result);

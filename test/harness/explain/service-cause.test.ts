@@ -40,7 +40,7 @@ function link(workload: RunSpec["workload"], messages: readonly Sent[]): LinkedR
     exchanges: findExchanges(deliver(messages)),
     calls: [],
     requests: new Map(),
-    timedOut: new Map(),
+    failed: new Map(),
     atFault: [],
     proof: [],
   };

@@ -20,6 +20,8 @@ export interface LogQuirks {
   loses?(key: string, offset: number): boolean;
   /** True if the reply is an error instead. */
   rejects?(turn: Turn): boolean;
+  /** True if the reply has an extra key. */
+  garbles?(turn: Turn): boolean;
   /** The most messages of one key that a poll returns. */
   readonly pageSize?: number;
 }
@@ -28,7 +30,13 @@ type Offsets = Readonly<Record<string, number>>;
 
 const REJECTION = { type: "error", code: ErrorCode.temporarilyUnavailable };
 
-export function logNode({ delayMs, loses, rejects, pageSize }: LogQuirks = {}): NodeFactory {
+export function logNode({
+  delayMs,
+  loses,
+  rejects,
+  garbles,
+  pageSize,
+}: LogQuirks = {}): NodeFactory {
   return (host) => {
     const node = new Node(host);
     const logs = new Map<string, [offset: number, message: unknown][]>();
@@ -59,6 +67,7 @@ export function logNode({ delayMs, loses, rejects, pageSize }: LogQuirks = {}): 
         const polled = Object.values(result["msgs"] ?? {}).flat().length;
         const turn = { node: node.id, type, count: ++count, polled };
         const waitMs = delayMs?.(turn) ?? 0;
+        if (garbles?.(turn)) result["extra"] = 1;
         const body = rejects?.(turn) ? REJECTION : { type: `${type}_ok`, ...result };
         const reply = (): void => node.reply(request, body);
         if (waitMs === 0) reply();

@@ -223,7 +223,7 @@ describe("one type of request", () => {
       NEVER_ABORTED,
       { base },
     );
-    expect(finding?.failure.text).toBe("The final poll at n0 timed out");
+    expect(finding?.failure.text).toBe("The final commit_offsets at n0 timed out");
   });
 
   test("is not silent at a node that leaves it to others", async () => {

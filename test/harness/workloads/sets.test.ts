@@ -70,7 +70,9 @@ test("a value that one read omits is not called lost, and both reads are named",
     0 does read []
     0 does read [7]`);
   const verdict = checkWorkload("broadcast", history);
-  expect(BROADCAST.failures(verdict, { calls: pairCalls(history) })).toMatchObject([
+  expect(
+    BROADCAST.failures(verdict, { calls: pairCalls(history), nameRequest: () => "read" }),
+  ).toMatchObject([
     {
       kind: "missing",
       type: "value",
