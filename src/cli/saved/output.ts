@@ -1,6 +1,6 @@
 /** Presents the replay of a saved finding as text, as JSON and as an exit code. */
 
-import { isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
+import { isClean, isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
 import { mayBeRare } from "../../harness/fuzz/reproduce.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { titleOf } from "../../harness/triage/naming.ts";
@@ -8,13 +8,8 @@ import { ExitCode } from "../exit.ts";
 import { findingExitCode } from "../fuzz/finding.ts";
 
 export function replayExitCode(replay: Replay): number {
-  const { finding, undecided, isComplete } = replay;
-  if (finding === undefined) {
-    return isComplete && undecided === undefined && !isVacuous(replay)
-      ? ExitCode.valid
-      : ExitCode.unknown;
-  }
-  return findingExitCode(finding);
+  if (replay.finding !== undefined) return findingExitCode(replay.finding);
+  return isClean(replay) && !isVacuous(replay) ? ExitCode.valid : ExitCode.unknown;
 }
 
 /** The value of `valid?` in JSON output. */

@@ -55,6 +55,14 @@ export function commitCause(run: LinkedRun): Cause | undefined {
   return { title: failure.title, text, evidence: [skip.poll, commit] };
 }
 
+/** True for a lost message that the node did return, in a poll that did not count. */
+export function isUncountedLoss(run: LinkedRun): boolean {
+  if (run.failure.type !== LOSS) return false;
+  const lost = citedMessages(run);
+  const pages = findPages(run, lost);
+  return lost.every(({ key, msg }) => pages.get(key)?.some(({ offsets }) => offsets.has(msg)));
+}
+
 function citedMessages({ atFault, proof }: LinkedRun): readonly SentMessage[] {
   return [...atFault, ...proof].flatMap(({ invocation }) => {
     const { type, key, msg } = toRequest("kafka", invocation);

@@ -21,6 +21,8 @@ export function isSaved(failure: Failure, saved: Failure | undefined): boolean {
   return saved !== undefined && isSameFailure(failure, saved);
 }
 
+export type FailureFilter = (trial: Trial, failure: Failure) => boolean;
+
 export class Examiner {
   /** A failure that was neither confirmed nor dismissed. The saved one takes precedence. */
   undecided: Suspect | undefined;
@@ -33,12 +35,18 @@ export class Examiner {
   milder: RunSpec | undefined;
   readonly #saved: Failure | undefined;
   readonly #context: RerunContext;
+  readonly #counts: FailureFilter;
   /** The silences under faults, other than the saved one, that have been cleared once already. */
   readonly #harmless = new Set<string>();
 
-  constructor(saved: Failure | undefined, context: RerunContext) {
+  constructor(
+    saved: Failure | undefined,
+    context: RerunContext,
+    counts: FailureFilter = () => true,
+  ) {
     this.#saved = saved;
     this.#context = context;
+    this.#counts = counts;
   }
 
   /** Goes through a run's failures until one is confirmed. `gather` says what other runs show. */
@@ -48,8 +56,9 @@ export class Examiner {
     gather: (suspect: Suspect) => Promise<ConfirmOptions>,
   ): Promise<Finding | undefined> {
     const { base } = this.#context;
-    const failures = failuresIn(trial);
-    const suspects = suspectsIn(trial, base, Infinity, failures);
+    const counts = (failure: Failure): boolean => this.#counts(trial, failure);
+    const failures = failuresIn(trial).filter(counts);
+    const suspects = suspectsIn(trial, base, Infinity, failures).filter(counts);
     const seen = failures.filter((failure) => isSaved(failure, this.#saved));
     const suspected = suspects.filter((failure) => isSaved(failure, this.#saved));
     if (seen.some(isTimeout) && suspected.every(({ isLost }) => isLost)) {

@@ -20,14 +20,20 @@ import { type Failure } from "../workloads/failure.ts";
 import { explainSuspect, withoutShrinking, type Conclusion } from "./conclude.ts";
 import { type ConfirmOptions, type Finding, type Suspect } from "../triage/confirm.ts";
 import { isUnchecked } from "./coverage.ts";
-import { Examiner, isSaved } from "./examiner.ts";
+import { Examiner, isSaved, type FailureFilter } from "./examiner.ts";
 import { type Reproduction } from "./reproduce.ts";
+import { couldResume, mayBeDueToResume, RESUMED_TEXT, withResume } from "./resume.ts";
 import { type FuzzOptions } from "./space.ts";
 import { failedAtStartup, mayBeDueToSharedFiles, suspectsIn } from "../triage/suspects.ts";
 
 type SearchOptions = Pick<FuzzOptions, "jobs" | "skipsStartupFailures">;
 
-export type ReplayOptions = Partial<Omit<Reproduction, "spec"> & SearchOptions>;
+export interface ReplayOptions extends Partial<Omit<Reproduction, "spec"> & SearchOptions> {
+  /** Selects the failures to examine. By default, all of them count. */
+  readonly counts?: FailureFilter;
+  /** Receives each run that is examined. */
+  readonly onTrial?: (trial: Trial) => void;
+}
 
 export interface Judgement {
   /** The failure to report. It need not be the expected one. */
@@ -102,7 +108,7 @@ async function judgeRuns(
     alone === undefined ? start(seed) : index === 0 ? alone : alone.then(() => start(seed)),
   );
   const started: Promise<unknown>[] = [Promise.allSettled([...runs, wait])];
-  const examiner = new Examiner(expected, context);
+  const examiner = new Examiner(expected, context, options.counts);
   const clocks: ClockKind[] = [];
   let conclusion: Conclusion | undefined;
   let larger: RunSpec | undefined;
@@ -117,6 +123,7 @@ async function judgeRuns(
       if (larger !== undefined) break;
       if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
+      options.onTrial?.(trial);
       if (!isUnchecked(trial)) checkedCount++;
       wasServed ||= trial.history.some(isServed);
       let explaining: Promise<ExplainedRun | undefined> | undefined;
@@ -209,17 +216,48 @@ export async function replayFinding(
   saved: SavedFinding,
   pool: Pool,
   signal: AbortSignal,
-  options: Omit<ReplayOptions, "base" | "failure"> = {},
+  options: Pick<ReplayOptions, "runCount" | keyof SearchOptions> = {},
 ): Promise<Replay> {
   const isRealTime = usesRealTime(saved.spec, pool);
   const { runCount = Math.max(saved.runCount, isRealTime ? MIN_REAL_TIME_RUNS : 1) } = options;
-  const judgement = await judge(saved.spec, pool, signal, { ...saved, ...options, runCount });
+  const judgement = await judgeSaved({ ...saved, ...options, runCount }, pool, signal);
   const conclusion = judgement.conclusion && {
     ...judgement.conclusion,
     saved,
     isExpected: isSaved(judgement.conclusion.finding.failure, toFailure(saved.failure)),
   };
   return { ...judgement, saved, conclusion };
+}
+
+/**
+ * If the steps pass as written, judges them again with `resume`. Maelstrom cannot send those polls,
+ * so only the saved failure counts there.
+ */
+async function judgeSaved(
+  saved: Reproduction & ReplayOptions,
+  pool: Pool,
+  signal: AbortSignal,
+): Promise<Judgement> {
+  const resuming = withResume(saved.spec);
+  if (resuming === undefined) return judge(saved.spec, pool, signal, saved);
+  let mayDiffer = false;
+  const onTrial = (trial: Trial): void => {
+    mayDiffer ||= couldResume(trial);
+  };
+  const first = await judge(saved.spec, pool, signal, { ...saved, onTrial });
+  if (!mayDiffer || !isClean(first)) return first;
+  const counts: FailureFilter = (trial, failure) =>
+    isSaved(failure, toFailure(saved.failure)) && !mayBeDueToResume(trial, failure);
+  const second = await judge(resuming, pool, signal, { ...saved, counts });
+  if (isClean(second)) return first;
+  if (second.conclusion === undefined) return combine(first, second);
+  const paragraphs = [...second.conclusion.paragraphs, RESUMED_TEXT];
+  return { ...second, conclusion: { ...second.conclusion, paragraphs } };
+}
+
+/** True if every run was checked, and no failure remains. */
+export function isClean({ finding, undecided, isComplete }: Judgement): boolean {
+  return finding === undefined && undecided === undefined && isComplete;
 }
 
 /**

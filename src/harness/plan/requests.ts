@@ -11,9 +11,9 @@ import { type TestOptions } from "../workloads/test-options.ts";
 /** Converts an invocation into the body of an `ask` step that repeats it. */
 export function toRequest(
   workload: WorkloadName,
-  { f, value }: Pick<Operation, "f" | "value">,
+  { f, value, extraEntries }: Pick<Operation, "f" | "value" | "extraEntries">,
 ): PacketContent {
-  return getWorkload(workload).requests.toBody(f, toJson(value));
+  return getWorkload(workload).requests.toBody(f, toJson(value), extraEntries);
 }
 
 /** `type` is a request's type or an operation's `:f`. */

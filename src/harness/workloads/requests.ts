@@ -1,6 +1,6 @@
 /** What a workload declares about its request bodies, and helpers for declaring it. */
 
-import { type Json } from "../history/edn.ts";
+import { type EdnEntry, type Json } from "../history/edn.ts";
 import { excerpt } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
 
@@ -21,7 +21,7 @@ export interface Requests {
    * Returns the body that repeats an invocation, as the inverse of `invocationFor`. `type` is the
    * invocation's `:f`, which is also the type of the body.
    */
-  toBody(type: string, value: Json): PacketContent;
+  toBody(type: string, value: Json, extraEntries?: readonly EdnEntry[]): PacketContent;
   /** Roles by request type. A request with no role may have any effect. */
   readonly roles?: Readonly<Record<string, Role>>;
   /** The types of the messages that a request sends, in order, unless it sends only itself. */

@@ -11,6 +11,8 @@ export interface Turn {
   readonly count: number;
   /** The number of messages that the reply to a poll has. */
   readonly polled: number;
+  /** The highest offset in the request, or 0. */
+  readonly offset: number;
 }
 
 export interface LogQuirks {
@@ -65,7 +67,8 @@ export function logNode({
       node.on(type, (request) => {
         const result = handle(request.body);
         const polled = Object.values(result["msgs"] ?? {}).flat().length;
-        const turn = { node: node.id, type, count: ++count, polled };
+        const offset = Math.max(0, ...Object.values((request.body["offsets"] ?? {}) as Offsets));
+        const turn = { node: node.id, type, count: ++count, polled, offset };
         const waitMs = delayMs?.(turn) ?? 0;
         if (garbles?.(turn)) result["extra"] = 1;
         const body = rejects?.(turn) ? REJECTION : { type: `${type}_ok`, ...result };

@@ -187,7 +187,7 @@ describe("KafkaClient", () => {
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(sendRequest, ["a", "b"], false);
+    await client.assign(sendRequest, ["a", "b"], "plain");
     const { messages, highest } = await client.poll(sendRequest);
     await client.poll(sendRequest);
     expect(writeEdn(messages)).toBe('{"a" [[3 "x"] [5 "y"]], "b" []}');
@@ -209,11 +209,11 @@ describe("KafkaClient", () => {
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(sendRequest, ["a"], true);
+    await client.assign(sendRequest, ["a"], "seek");
     await client.poll(sendRequest);
-    await client.assign(sendRequest, ["b", "a"], false);
+    await client.assign(sendRequest, ["b", "a"], "plain");
     await client.poll(sendRequest);
-    await client.assign(sendRequest, ["a"], true);
+    await client.assign(sendRequest, ["a"], "seek");
     await client.poll(sendRequest);
     expect(requests.filter((body) => body.includes('"poll"'))).toEqual([
       '{"type":"poll","offsets":{"a":0}}',
@@ -226,7 +226,7 @@ describe("KafkaClient", () => {
     const { sendRequest } = scriptedNode(
       '{"type":"list_committed_offsets_ok","offsets":{"a":null}}',
     );
-    const assigned = new KafkaClient().assign(sendRequest, ["a"], false);
+    const assigned = new KafkaClient().assign(sendRequest, ["a"], "plain");
     await expect(assigned).rejects.toMatchObject({ kind: "malformed" });
   });
 
@@ -237,7 +237,7 @@ describe("KafkaClient", () => {
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(sendRequest, ["a"], true);
+    await client.assign(sendRequest, ["a"], "seek");
     await client.poll(sendRequest);
     await client.poll(sendRequest);
     expect(requests.slice(1)).toEqual([
