@@ -29,7 +29,7 @@ export interface Workload extends RunnableWorkload {
   accepts?(operation: Operation): boolean;
   /** True for an invocation that the client completes by itself. By default there is none. */
   sendsNoRequest?(invocation: Operation): boolean;
-  /** True for a successful read that asked too little of the node to show that it has not hung. */
+  /** True for a successful read that asked too little of the node to show that it works. */
   isTrivialRead?(call: Call): boolean;
   /**
    * The file in src/examples that implements a correct node for this workload. This field is

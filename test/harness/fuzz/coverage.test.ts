@@ -45,6 +45,32 @@ describe("a search", () => {
     );
   });
 
+  test("is unknown if every commit fails, although empty polls succeed", async () => {
+    const node = logNode({ rejects: ({ type }) => type === "commit_offsets" });
+    const { exitCode, text } = await search(
+      SEARCH,
+      inProcessPool(() => node),
+    );
+    expect(exitCode).toBe(2);
+    expect(text).toContain(
+      "No poll succeeded in any run, except polls that returned nothing. That operation uses poll and commit_offsets.",
+    );
+  });
+
+  test.each([
+    [[], 0, "Valid"],
+    [[ASSIGN], 2, "No operation succeeded in any run, except polls that returned nothing."],
+  ])("of an empty poll and the refused steps %j exits with %d", async (steps, code, sentence) => {
+    const path = `${directory}/steps.txt`;
+    await Bun.write(path, [ask({ type: "poll" }), ...steps].join("\n"));
+    const args = `${KAFKA} --rate 0 --latency 0 --test-count 1 --scenario ${path}`;
+    const { exitCode, text } = await search(
+      args,
+      inProcessPool(() => refusesAssign),
+    );
+    expect([exitCode, text]).toEqual([code, expect.stringContaining(sentence)]);
+  });
+
   test("passes a node that is slow to assign, and mostly refuses", async () => {
     let assignCount = 0;
     const node = logNode({
