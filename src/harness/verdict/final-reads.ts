@@ -23,7 +23,7 @@ export interface UnresponsiveNode {
   readonly node: NodeName;
   /** The first final read that timed out. */
   readonly read: Call;
-  /** When a client last received a reply from the node. Undefined if none ever did. */
+  /** When the node last replied to a client in time. Undefined if it never did. */
   readonly lastReplyMs: number | undefined;
   /** True if the node never answered a read, but answered other requests after one timed out. */
   readonly ignoresReads: boolean;
@@ -134,8 +134,8 @@ export function findUnreadNodes(
 }
 
 /**
- * Describes the unresponsive nodes. For example: "n1 stopped replying after 2.0 s, so its final
- * read timed out and its final state is unknown".
+ * Describes the unresponsive nodes. For example: "n1 no longer replied in time after 2.0 s, so its
+ * final read timed out and its final state is unknown". A history does not record late replies.
  */
 export function describeUnresponsiveNodes(
   { requests }: Workload,
@@ -147,8 +147,8 @@ export function describeUnresponsiveNodes(
     const nodes = formatNodes(unresponsive.map(({ node }) => node));
     return `a final ${nameRequests(requests, f)} timed out on ${nodes}`;
   }
-  const silent = unresponsive.filter(hasStoppedReplying);
-  const others = unresponsive.filter((node) => !hasStoppedReplying(node)).map(({ node }) => node);
+  const silent = unresponsive.filter(endsInTimeouts);
+  const others = unresponsive.filter((node) => !endsInTimeouts(node)).map(({ node }) => node);
   const parts: string[] = [];
   if (silent.length > 0) {
     const consequence =
@@ -169,7 +169,7 @@ export function describeUnresponsiveNodes(
  * True if no client has had a reply from the node since the read that timed out was invoked. That
  * proves nothing about a node that ignores reads, because only reads are sent at the end of a test.
  */
-function hasStoppedReplying({
+function endsInTimeouts({
   read,
   lastReplyMs = -Infinity,
   ignoresReads,
@@ -182,14 +182,14 @@ function describeSilence(silent: readonly UnresponsiveNode[]): string {
   if (silent.every(({ lastReplyMs }) => lastReplyMs === undefined))
     return `${names} never replied in time`;
   const [time, ...otherTimes] = new Set(silent.map(formatLastReply));
-  if (otherTimes.length === 0) return `${names} stopped replying ${time}`;
+  if (otherTimes.length === 0) return `${names} no longer replied in time ${time}`;
   const details = describeFirstFew(
     silent,
     (entry) => `${formatNode(entry.node)} ${formatLastReply(entry)}`,
     (rest) => `${rest.length} more`,
     MAX_LISTED_NODES,
   );
-  return `${pluralize(silent.length, "node")} stopped replying (${details.join(", ")})`;
+  return `${pluralize(silent.length, "node")} no longer replied in time (${details.join(", ")})`;
 }
 
 function formatLastReply({ lastReplyMs }: UnresponsiveNode): string {

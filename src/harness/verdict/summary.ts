@@ -54,7 +54,8 @@ interface Headline {
  */
 export const NO_VERDICT_HEADLINES = {
   violation: "The test was stopped, so there is no verdict.",
-  unanswered: "Invalid: the nodes did not reply correctly to a request, so the test was stopped.",
+  unanswered:
+    "Invalid: the nodes did not reply correctly and in time to a request, so the test was stopped.",
   aborted: "The test was interrupted, so there is no verdict.",
   failed: "The test failed, so there is no verdict.",
   "cut off":

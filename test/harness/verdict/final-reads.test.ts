@@ -32,7 +32,7 @@ const N1_TIMES_OUT = `
   @14000 1 fail read nil ${TIMEOUT}`;
 
 const N1_STOPPED =
-  "n1 stopped replying after 2.0 s, so its final read timed out and its final state is unknown";
+  "n1 no longer replied in time after 2.0 s, so its final read timed out and its final state is unknown";
 
 function summarize(lines: string, options: Partial<CheckOptions> = {}): Summary {
   return summarizeVerdict(checkBroadcast(lines, { ...TWO_NODES, ...options }));
@@ -54,7 +54,7 @@ describe("a final read that times out", () => {
   test("is reported for each node if the final reads on all nodes time out", () => {
     const reads = N1_TIMES_OUT.replace("0 ok read [0] |:final? true", `0 fail read nil ${TIMEOUT}`);
     expect(summarize(BEFORE + reads).headline).toStartWith(
-      "Unknown: 2 nodes stopped replying (n0 after 1.2 s, n1 after 2.0 s), so",
+      "Unknown: 2 nodes no longer replied in time (n0 after 1.2 s, n1 after 2.0 s), so",
     );
   });
 
@@ -99,13 +99,13 @@ describe("a final read that times out", () => {
     },
   );
 
-  test('is not reported as "stopped replying" if the node replied to another client', () => {
+  test('is not reported as "no longer replied in time" if the node replied to another client', () => {
     expect(summarize(BEFORE + N1_TIMES_OUT, { nodes: ["n0"] }).headline).toBe(
       "Unknown: a final read timed out on n0, despite replies to other requests.",
     );
   });
 
-  test('is not reported as "stopped replying" if the node answers everything except reads', () => {
+  test('is not reported as "no longer replied in time" if the node answers everything except reads', () => {
     const lines = `
       @0 1 invoke read nil
       @5000 1 fail read nil |:error :net-timeout
@@ -230,7 +230,9 @@ describe("a node that hangs after five reads", () => {
     const older = formatRun({ ...run, judgedWith: { ...run.judgedWith, isFaithful: undefined } });
     const storedByOlder = await checkFile(makeDirectory({ ...files, "run.json": older }));
     expect(storedByOlder.summary.validity).toBe(true);
-    expect(storedByOlder.summary.caveats).toEqual([expect.stringContaining("n0 stopped replying")]);
+    expect(storedByOlder.summary.caveats).toEqual([
+      expect.stringContaining("n0 no longer replied in time"),
+    ]);
   });
 });
 
