@@ -61,29 +61,6 @@ export interface AnomalyExample extends Reason {
   readonly anomalyType: string;
 }
 
-export type MetricId =
-  | "operations"
-  | "errors"
-  | "serverMessages"
-  | "stableLatency"
-  | "requestLatency"
-  | "pollLag"
-  | "cas"
-  | "faults"
-  | "convergence"
-  | "lostWithNode"
-  | "challenge";
-
-/**
- * A row of the table in a run's summary. Code identifies a row by `id`, because `label` might be
- * reworded.
- */
-export interface Metric {
-  readonly id: MetricId;
-  readonly label: string;
-  readonly text: string;
-}
-
 export interface WorkloadVerdict {
   readonly validity: Validity;
   /** Maelstrom's verdict on the same history. Absent if that verdict cannot differ from eddy's. */
@@ -113,8 +90,6 @@ export interface WorkloadVerdict {
   readonly isOutOfBudget?: boolean | undefined;
   /** The explanation to show if the run fails a check that Maelstrom does not have. */
   readonly stricterText?: string;
-  /** Workload-specific rows for the summary. */
-  readonly metrics?: readonly Metric[];
   /** Per-value results. Only set workloads (broadcast, g-set) have them. */
   readonly values?: ValuesVerdict;
   /** Returns the map under `:workload` in results.edn. */

@@ -8,7 +8,6 @@
  *     convergence      last stale read 678 ms after a heal, converged within 912 ms
  */
 
-import { type Metric } from "../checkers/checker.ts";
 import { quantile } from "../checkers/sets/set-full.ts";
 import { formatNodes } from "../history/calls.ts";
 import { pluralize, excerpt, describeFirstFew, formatRanges } from "../history/text.ts";
@@ -21,6 +20,28 @@ import { type LimitVerdict } from "./challenge.ts";
 import { totalErrorCount, operationsWithoutSuccess, type ErrorCount } from "./stats.ts";
 import { type Verdict } from "./verdict.ts";
 
+export type MetricId =
+  | "operations"
+  | "errors"
+  | "serverMessages"
+  | "stableLatency"
+  | "requestLatency"
+  | "cas"
+  | "faults"
+  | "convergence"
+  | "lostWithNode"
+  | "challenge";
+
+/**
+ * A row of the table in a run's summary. Code identifies a row by `id`, because `label` might be
+ * reworded.
+ */
+export interface Metric {
+  readonly id: MetricId;
+  readonly label: string;
+  readonly text: string;
+}
+
 export type SummaryRow = readonly [label: string, value: string];
 
 /** The label and unit of each metric on which a challenge can set a limit. */
@@ -32,7 +53,7 @@ const LIMIT_FORMATS: Readonly<Record<LimitVerdict["name"], { label: string; unit
 
 /** Returns the rows of the table. Metrics that do not apply to the run are omitted. */
 export function listMetrics(verdict: Verdict): Metric[] {
-  const { workloadVerdict, values, casCounts = [], challenge } = verdict;
+  const { values, casCounts = [], challenge } = verdict;
   const latency: Omit<Metric, "text"> = values
     ? { id: "stableLatency", label: "stable latency" }
     : { id: "requestLatency", label: "request latency" };
@@ -41,7 +62,6 @@ export function listMetrics(verdict: Verdict): Metric[] {
     { id: "errors", label: "errors", text: describeErrors(verdict) },
     { id: "serverMessages", label: "server messages", text: describeServerMessages(verdict) },
     { ...latency, text: describeLatency(verdict) },
-    ...(workloadVerdict.metrics ?? []),
     { id: "cas", label: "cas", text: casCounts.map(describeCas).join("; ") },
     { id: "faults", label: "faults", text: describeFaults(verdict) },
     { id: "convergence", label: "convergence", text: describeConvergence(verdict) },

@@ -4,7 +4,7 @@
  * the text of its own findings. This file adds the findings that apply to every workload.
  */
 
-import { type MetricId, type Reason, type ValuesVerdict } from "../checkers/checker.ts";
+import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
 import { formatNode, formatNodes, formatSeconds, hasTimedOut } from "../history/calls.ts";
 import { compare, isVector, toMapKey, writeEdn } from "../history/edn.ts";
@@ -23,7 +23,13 @@ import { getWorkload } from "../workloads/index.ts";
 import { nameRequests } from "../workloads/requests.ts";
 import { describeSilentNodes, describeUnresponsiveNodes } from "./final-reads.ts";
 import { formatError, operationsWithoutSuccess } from "./stats.ts";
-import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
+import {
+  formatErrors,
+  formatLimit,
+  listMetrics,
+  type MetricId,
+  type SummaryRow,
+} from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
 
 export interface Summary {

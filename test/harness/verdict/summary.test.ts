@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { formatSummary } from "../../../src/cli/text.ts";
-import { type MetricId } from "../../../src/harness/checkers/checker.ts";
+import { type MetricId } from "../../../src/harness/verdict/summary-rows.ts";
 import { EdnMap, Keyword, type Edn } from "../../../src/harness/history/edn.ts";
 import { type Operation } from "../../../src/harness/history/history.ts";
 import { formatRanges } from "../../../src/harness/history/text.ts";
@@ -437,7 +437,7 @@ describe("reasons and caveats", () => {
 });
 
 describe("the summary's rows", () => {
-  test("include the workload's own metrics, and count deliberate client crashes separately", () => {
+  test("leave out Kafka's poll lag, and count deliberate client crashes separately", () => {
     const verdict = checkHistory(parseShorthand(KAFKA_HISTORY), { workload: "kafka" });
     expect(headline(verdict)).toBe(
       "Valid: every acknowledged message was polled, in order (1 sent).",
@@ -446,7 +446,6 @@ describe("the summary's rows", () => {
       ["operations", "2 ok, 0 failed, 0 indeterminate; 1 client crashed on purpose"],
       ["server messages", "not counted"],
       ["request latency", "p50 1 ms, p95 1 ms, p99 1 ms, max 1 ms"],
-      ["poll lag", "max 0 ms"],
     ]);
   });
 
