@@ -16,7 +16,6 @@ import { isSlowConvergence, verdictWord } from "../../harness/triage/naming.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
-import { explainStartup } from "./startup.ts";
 
 interface Context {
   readonly space: Pick<SearchSpace, "base" | "challenge">;
@@ -106,9 +105,16 @@ function conditionsOf(conclusion: Conclusion, base: RunSpec): readonly Condition
   return addedConditions(finding.trial.spec, trial.spec, base);
 }
 
+const STARTUP_TEXTS: Readonly<Record<NonNullable<Finding["startup"]>, string>> = {
+  always: "No attempt to start the nodes succeeded, so no operation was tested.",
+  sometimes:
+    "This happened during start-up, before any operation. In other runs the nodes did start. " +
+    "To search past it, run eddy fuzz with --skip-startup-failures.",
+};
+
 function describeFailure(conclusion: Conclusion): readonly string[] {
-  const startup = explainStartup(conclusion.finding);
-  const paragraphs = startup ?? conclusion.paragraphs;
+  const { startup } = conclusion.finding;
+  const paragraphs = [...conclusion.paragraphs, ...(startup ? [STARTUP_TEXTS[startup]] : [])];
   if (isReplay(conclusion)) {
     const { isExpected, saved } = conclusion;
     if (isExpected) return paragraphs;

@@ -8,7 +8,7 @@ import { mayBeAboutConvergence } from "../../harness/triage/wait.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding } from "../fuzz/finding.ts";
-import { printAdvice } from "../fuzz/output.ts";
+import { printUndecided } from "../fuzz/output.ts";
 import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
 import { CLOSING_LINES } from "../run/maelstrom-output.ts";
@@ -25,7 +25,6 @@ import {
   stdout,
   type Stream,
 } from "../terminal.ts";
-import { wrap } from "../text.ts";
 import { loadFindings, type LoadedFinding } from "./files.ts";
 import { RUN_OPTIONS } from "./format.ts";
 import { keepFinding, keptToJson } from "./keep.ts";
@@ -124,8 +123,7 @@ function report(
   out.print(describeReplay(replay));
   if (conclusion === undefined) {
     if (undecided !== undefined) {
-      out.print(wrap(undecided.failure.text));
-      printAdvice(out, undecided, store);
+      printUndecided(out, undecided, store);
       out.print("");
     }
     return { ...result, runPath: undefined, json: { ...replayToJson(replay), finding: null } };

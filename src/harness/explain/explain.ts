@@ -7,6 +7,7 @@ import { isClient } from "../../node/message.ts";
 import { hasTimedOut } from "../history/calls.ts";
 import { formatDuration, pluralize, toSentence } from "../history/text.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
+import { describeException } from "../run/logged-exceptions.ts";
 import { type Recording } from "../run/recording.ts";
 import { type RunSpec } from "../spec.ts";
 import { checkRun } from "../verdict/checked-run.ts";
@@ -28,7 +29,7 @@ export interface ExplainedRun extends Pick<Explanation, "title" | "cause"> {
   readonly shown: FailedAttempt<Trial>;
   /** For a heading, such as "on 1 node, with 10 ms of latency". */
   readonly setting: string;
-  /** The steps, the failure and the cause. */
+  /** The steps, the failure, the cause and any exception that a node logged. */
   readonly paragraphs: readonly string[];
 }
 
@@ -43,9 +44,15 @@ export function explain(evidence: Evidence<Trial>): ExplainedRun {
   const explanation = explainAttempt(evidence, shown);
   const { title, rows, symptom, cause } = explanation;
   const trial = { ...shown.run, run: { ...shown.run.run, explanation } };
-  const paragraphs = [formatTimeline(rows), symptom, cause].filter((text) => text !== "");
+  const paragraphs = toParagraphs(trial, formatTimeline(rows), symptom, cause);
   const setting = describeSetting(trial.spec);
   return { shown: { ...shown, run: trial }, title, cause, setting, paragraphs };
+}
+
+/** Follows the texts about a failed run with the first exception that a node logged in it. */
+export function toParagraphs({ outcome }: Trial, ...texts: readonly string[]): readonly string[] {
+  const [logged] = outcome.exceptions;
+  return [...texts, logged ? describeException(logged) : ""].filter((text) => text !== "");
 }
 
 /** Explains a failed run as `shrink` explains its result, but leaves the run as it is. */

@@ -1,6 +1,6 @@
 /** The last stage of `eddy fuzz`: shrinks the finding, and chooses the run to show. */
 
-import { explainTrial, type ExplainedRun } from "../explain/explain.ts";
+import { explainTrial, toParagraphs, type ExplainedRun } from "../explain/explain.ts";
 import { toSentence } from "../history/text.ts";
 import { type Trial } from "../pool/pool.ts";
 import { shrink, type Shrunk } from "../shrink/shrink.ts";
@@ -103,7 +103,8 @@ export async function withoutShrinking(
     shrunk: undefined,
     ...withName(finding, explained?.title ?? failure.title, explained?.shown.run ?? trial),
     summary: explained?.setting ?? "",
-    paragraphs: explained?.paragraphs ?? [toSentence(failure.text, trial.spec.nodes)],
+    paragraphs:
+      explained?.paragraphs ?? toParagraphs(trial, toSentence(failure.text, trial.spec.nodes)),
     realTime: undefined,
   };
 }

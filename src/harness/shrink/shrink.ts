@@ -12,7 +12,6 @@ import { pluralize } from "../history/text.ts";
 import { toScenario, toSpec, withOptions, type Plan } from "../plan/plan.ts";
 import { planFromHistory } from "../plan/recorded-plan.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
-import { describeException } from "../run/logged-exceptions.ts";
 import { type RunSpec } from "../spec.ts";
 import { differsInLateness, failuresIn, isSameFailure, isTimeout } from "../triage/classify.ts";
 import {
@@ -319,9 +318,6 @@ class Shrinker {
       hasLasted(status, failure),
     );
     const originalOperationCount = this.#recorded.operations.length;
-    const exceptions = trial.outcome.exceptions
-      .slice(0, 1)
-      .map((logged) => describeException(logged));
     // The reruns overlap, which hides a storm in real time.
     const isHidden = failure.type === "overload" && trial.spec.clock === "real";
     const isFlaky = failedCount < rerunCount && !isHidden;
@@ -343,9 +339,7 @@ class Shrinker {
       title,
       summary: describeSize(originalOperationCount, plan, setting),
       cause,
-      paragraphs: [...paragraphs, ...exceptions, reliability.filter(Boolean).join(" ")].filter(
-        Boolean,
-      ),
+      paragraphs: [...paragraphs, reliability.filter(Boolean).join(" ")].filter(Boolean),
     };
   }
 
