@@ -1,6 +1,6 @@
 /** Chooses the part of a node's log to show after a crash or a protocol violation. */
 
-import { formatSection, pluralize } from "../history/text.ts";
+import { formatSection, pluralize, stripColour } from "../history/text.ts";
 import { findStackTraces } from "../run/stack-traces.ts";
 
 /** Lines shown from the end of a log without a stack trace, or from the end of stdout. */
@@ -31,7 +31,7 @@ const CASCADE_LINES = 32;
  * "" for an empty log. `path` is shown in the heading.
  */
 export function excerptLog(log: readonly string[], path: string): string {
-  const lines = log.filter((line) => line !== "");
+  const lines = log.map(stripColour).filter((line) => line !== "");
   if (lines.length === 0) return "";
   const traces = findStackTraces(lines);
   const last = traces.at(-1);

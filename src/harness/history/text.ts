@@ -31,6 +31,15 @@ export function printable(text: string): string {
   });
 }
 
+/** An SGR sequence, with the prefix that `tput sgr0` gives it and the suffix that gcc does. */
+// oxlint-disable-next-line no-control-regex
+const COLOUR = /(?:\u001B\(B)?\u001B\[[\d:;]*m(?:\u001B\[K)?/gu;
+
+/** `Bun.stripANSI` would also hide other control sequences, and browsers lack it. */
+export function stripColour(text: string): string {
+  return text.replace(COLOUR, "");
+}
+
 /** A list shows at most this many items, followed by a count of the rest. */
 export const MAX_LISTED_ITEMS = 8;
 

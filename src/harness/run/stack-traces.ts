@@ -3,6 +3,8 @@
  * Node.js, Bun and Ruby. It does no IO, so it also runs in a browser.
  */
 
+import { stripColour } from "../history/text.ts";
+
 export interface StackTrace {
   /** The index of the trace's first line, counting from 0. */
   readonly start: number;
@@ -101,7 +103,7 @@ export class StackTraceScanner {
 
   push(text: string): void {
     this.#index++;
-    const line = text.slice(0, MAX_LINE_LENGTH).trimEnd();
+    const line = stripColour(text).slice(0, MAX_LINE_LENGTH).trimEnd();
     if (line === "") this.#remember(line);
     else if (this.#matchReason(line) || this.#matchPython(line) || this.#matchFrame(line)) {
       this.#recent.length = 0;

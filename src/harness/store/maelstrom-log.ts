@@ -1,7 +1,7 @@
 /** Parses Maelstrom's jepsen.log for the test's options and for signs of a crash or an abort. */
 
 import { EdnError, getItems, readAllEdn } from "../history/edn.ts";
-import { printable } from "../history/text.ts";
+import { printable, stripColour } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
 
@@ -87,7 +87,7 @@ export function parseAbnormalEnd(log: string): Pick<RunMetadata, "end" | "reason
 /** Extracts the message of the exception that `text` starts with. */
 function exceptionMessage(text: string): string | undefined {
   const tail = AFTER_CRASH_REPORT.test(text) ? AFTER_CRASH_REPORT : AFTER_MESSAGE;
-  const message = `\n${text}`.replace(tail, "").trim().replace(CLASS_PREFIXES, "");
+  const message = `\n${stripColour(text)}`.replace(tail, "").trim().replace(CLASS_PREFIXES, "");
   if (message === "") return undefined;
   const isTooLong = message.length > MAX_MESSAGE_LENGTH;
   return printable(isTooLong ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message);

@@ -4,6 +4,7 @@
  * large to display.
  */
 
+import { stripColour } from "../../harness/history/text.ts";
 import { isObject } from "../../node/json.ts";
 import { EVENT_TYPES, makeMessageReader, type MessageReader } from "./messages.ts";
 
@@ -107,10 +108,8 @@ function readLine(line: string, reader: MessageReader): void {
   if (name === "truncated" && typeof missing === "number") reader.addMissingEvents(missing);
   if (name === "logs-truncated" && typeof time === "number") reader.truncateLogs(time);
   if (typeof node === "string" && typeof logText === "string" && typeof time === "number") {
-    // Strip ANSI colour codes.
-    const plain = logText.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");
     // The event name "wrong" marks a protocol violation.
-    reader.log({ timeMs: time, node, text: plain, isViolation: name === "wrong" });
+    reader.log({ timeMs: time, node, text: stripColour(logText), isViolation: name === "wrong" });
   }
   const event = EVENT_TYPES.find((known) => known === name);
   if (event === undefined || typeof time !== "number" || typeof id !== "number") return;

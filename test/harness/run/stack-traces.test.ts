@@ -258,3 +258,17 @@ describe("logged exceptions", () => {
     expect(collect({ n0: handled, n1: handled }).list(["n1"])).toEqual([]);
   });
 });
+
+test("colour hides no exception and is not quoted, but other control sequences stay escaped", () => {
+  const log = [
+    "\u001B[0m\u001B[1;38:5:9merror\u001B[m: gone\u001B[2J",
+    "    at \u001B[36mmain.ts\u001B[0m:\u001B[33m2\u001B[0m",
+  ];
+  const reason = String.raw`error: gone\u001b[2J`;
+  const collector = new ExceptionCollector({ now: () => 0 });
+  for (const line of log) collector.push("n0", line);
+  expect(collector.list()).toMatchObject([{ reason }]);
+  expect(excerptLog(log, "n0.log")).toBe(
+    `Error in stderr (n0.log):\n  ${reason}\n      at main.ts:2`,
+  );
+});

@@ -27,6 +27,10 @@ describe("detecting an abnormal end in jepsen.log", () => {
     expect(parseAbnormalEnd(log)).toEqual({ end: "failed", reason: "Node n1 is\nno node" });
   });
 
+  test("removes colour from a node's output", () => {
+    expect(crashReason("\u001B[31m\u001B[Kfailed\u001B(B\u001B[m badly")).toBe("failed badly");
+  });
+
   test("tolerates whitespace at the end of the line that announces the crash", () => {
     expect(parseAbnormalEnd(CRASH.replace("\n", " \t\n"))?.end).toBe("failed");
   });
