@@ -2,7 +2,7 @@
 
 import { isService } from "../../node/services.ts";
 import { type Call } from "../history/calls.ts";
-import { requestKeys, toRequest } from "../plan/requests.ts";
+import { requestKeys, roleOf, toRequest } from "../plan/requests.ts";
 import { getWorkload } from "../workloads/index.ts";
 import {
   findAccesses,
@@ -44,6 +44,9 @@ const MAX_FINAL_ROWS = 5;
 
 /** The most rows for the messages that bear directly on the failure. */
 const MAX_RELEVANT_ROWS = 6;
+
+/** The most faults that take precedence over the operations on the key at fault. */
+const MAX_CLOSE_FAULTS = 3;
 
 /** A proof that does not fit starts with this many operations at fault. */
 const MAX_LEADING_ROWS = 5;
@@ -97,8 +100,10 @@ function findServiceValues({
 }
 
 /**
- * Returns at most `maxRows` entries. In order of priority, these are the proof, the faults, the
- * relevant messages, other operations on the same keys, the remaining ones, and other messages.
+ * Returns at most `maxRows` entries. In order of priority, these are the proof, the relevant
+ * messages, a few close faults, other operations on the keys at fault, the remaining faults, the
+ * remaining operations, and other messages. A fault is close if it overlaps the period of the proof
+ * and of the operations on those keys that fit.
  */
 export function abridge(
   run: LinkedRun,
@@ -127,22 +132,29 @@ export function abridge(
   const relevant = findRelevant(run, messages)
     .filter((entry) => !kept.has(entry))
     .slice(0, MAX_RELEVANT_ROWS);
-  const faultLimit = maxRows - Math.min(relevant.length, maxRows / 4);
-  const nearFaults = sortBy(faults, ([start, end]) => distance(start?.timeNs ?? 0, end?.timeNs));
-  for (const steps of nearFaults) {
-    const added = steps.filter((step) => !kept.has(step));
-    if (kept.size + added.length <= faultLimit) keep(added);
-  }
-  keep(relevant);
+  const isOnKey = makeKeyTest(run);
   const nearOperations = limitEach(
     sortBy(
       operations,
-      makeKeyRank(run),
+      (entry) => (isOnKey(entry) ? 0 : 1),
       ({ timeNs }) => distance(timeNs),
       ({ index }) => Math.abs(index - anchorIndex),
     ),
     ({ call }) => (call?.invocation.isFinal ? ["final", MAX_FINAL_ROWS] : ["other", Infinity]),
   );
+  const room = maxRows - Math.min(relevant.length, maxRows / 4);
+  const onKey = nearOperations
+    .filter((entry) => isOnKey(entry) && !kept.has(entry))
+    .slice(0, Math.max(0, room - kept.size));
+  const period = [...anchors, ...onKey.map(({ timeNs }) => timeNs)];
+  const nearFaults = sortBy(faults, ([start, end]) => distance(start?.timeNs ?? 0, end?.timeNs));
+  const close = nearFaults.filter((steps) => overlaps(steps, period)).slice(0, MAX_CLOSE_FAULTS);
+  for (const steps of new Set([...close, ...nearFaults])) {
+    const added = steps.filter((step) => !kept.has(step));
+    const limit = close.includes(steps) ? room : room - onKey.length;
+    if (kept.size + added.length <= limit) keep(added);
+  }
+  keep(relevant);
   keep(nearOperations);
 
   // The messages that closely follow a row are the most likely to have something to do with it.
@@ -188,13 +200,32 @@ function findRelevant(
   return [...new Set([...calls.toReversed(), ...carriers.slice(0, MAX_PEER_ROWS)])];
 }
 
-/** Ranks an operation first if it shares a key with one of the first operations at fault. */
-function makeKeyRank({ trial, atFault }: LinkedRun): (entry: Entry) => number {
+/** A fault without an end may still be in effect. */
+function overlaps([start, end]: readonly Entry[], timesNs: readonly number[]): boolean {
+  return (
+    (start?.timeNs ?? 0) <= Math.max(...timesNs) &&
+    (end?.timeNs ?? Infinity) >= Math.min(...timesNs)
+  );
+}
+
+/**
+ * Tests whether an operation shares a key with one of the first operations at fault. A poll names no
+ * key, so the keys then come from the proof, and any poll that is not trivial may be about them.
+ */
+function makeKeyTest({ trial, atFault, proof }: LinkedRun): (entry: Entry) => boolean {
   const { workload } = trial.spec;
+  const { isTrivialRead } = getWorkload(workload);
+  const isPoll = ({ invocation }: Call): boolean => roleOf(workload, invocation.f) === "poll";
   const keysOf = ({ invocation }: Call): readonly string[] =>
     requestKeys(workload, toRequest(workload, invocation));
-  const keys = new Set(atFault.slice(0, MAX_LEADING_ROWS).flatMap(keysOf));
-  return ({ call }) => (keys.size > 0 && call && keysOf(call).some((key) => keys.has(key)) ? 0 : 1);
+  const cited = atFault.length > 0 && atFault.every(isPoll) ? proof : atFault;
+  const keys = new Set(cited.slice(0, MAX_LEADING_ROWS).flatMap(keysOf));
+  return ({ call }) => {
+    if (keys.size === 0 || call === undefined) return false;
+    return cited === proof && isPoll(call)
+      ? !isTrivialRead?.(call)
+      : keysOf(call).some((key) => keys.has(key));
+  };
 }
 
 /** Keeps the first few entries of each kind. */

@@ -287,6 +287,23 @@ describe("a long run", () => {
     expect(shown.filter((line) => line.includes("write 0"))).toHaveLength(11);
   });
 
+  test.each([
+    ["all of them among many faults", 10, 200, [10, 14]],
+    ["all that fit, if the faults are distant", 25, 0, [25, 0]],
+    ["room for the closest faults", 25, 300, [19, 6]],
+  ])("with operations on the failing key keeps %s", async (_, count, faultsMs, expected) => {
+    const faults = Array.from({ length: 15 }, (__, index) => faultsMs + 10 * index).map(
+      (atMs) => `${atMs}ms cut n0 from n1; ${atMs + 5}ms heal`,
+    );
+    const scenario = [...faults, ...writes(0, 200, count), '600ms ask n0 {"type":"read","key":0}'];
+    const node = canned({ write: "", read: '"value":2,' });
+    const shown = lines(await run("-w lin-kv --node-count 2", scenario.join(";"), node));
+    const counts = [/write 0/u, /^cut|^heal/u].map(
+      (row) => shown.filter((line) => row.test(line)).length,
+    );
+    expect(counts).toEqual(expected);
+  });
+
   test("keeps the write that stored a value which the wrong read used, and the one before", async () => {
     const shown = lines(
       await run("-w g-counter --node-count 1", '0s ask n0 {"type":"add","delta":5}', forgetful),
