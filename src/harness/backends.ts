@@ -57,14 +57,8 @@ export async function openBackend(spec: RunSpec, options: BackendOptions = {}): 
     );
     return withLogFiles(isIsolated ? isolateInProcess(backend) : backend);
   }
-  const reason = await checkTracing();
-  if (reason !== undefined) {
-    throw new SpecError(
-      `--virtual cannot run this node here: ${reason}. Omit --virtual to test it in real time. ` +
-        "Only programs built on eddy's TypeScript library run in virtual time without tracing",
-      reason,
-    );
-  }
+  const problem = await checkTracing();
+  if (problem !== undefined) throw untraceableError(spec, problem);
   const { tracedBackend } = await import("./clusters/traced/backend.ts");
   return tracedBackend(launch(spec, isIsolated, onWarning), coreIndex);
 }
@@ -74,6 +68,20 @@ export function needsTracing({ node, isDurable }: RunSpec): boolean {
   if (node.kind !== "bin") return node.kind === "command";
   // There is no simulated disk for a user's program.
   return isDurable || !isLibraryProgram(resolve(node.path));
+}
+
+function untraceableError(spec: RunSpec, problem: string): SpecError {
+  const isOnlyForDurable = !needsTracing({ ...spec, isDurable: false });
+  const reason = isOnlyForDurable
+    ? `with --durable, even a library node has to be traced, but ${problem}`
+    : problem;
+  const advice = isOnlyForDurable
+    ? "To keep virtual time, omit --durable"
+    : "Only programs built on eddy's TypeScript library run in virtual time without tracing";
+  return new SpecError(
+    `--virtual cannot run this node here: ${reason}. Omit --virtual to test it in real time. ${advice}`,
+    reason,
+  );
 }
 
 /** The built-in node must be told to serve g-set, because that changes the format of `read_ok`. */

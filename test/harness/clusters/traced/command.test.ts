@@ -118,8 +118,11 @@ describe.if(canTrace && isInstalled("cc", "the container tests"))("in a containe
   compileBeforeAll(() => compileC(join(import.meta.dir, "container.c"), container));
 
   /** Runs a traced test under one of container.c's seccomp profiles, which imitate containers. */
-  function runUnder(profile: string): readonly [exitCode: number, errors: string] {
-    const eddy = [executable(), "test", ...ECHO, "--bin", executable()];
+  function runUnder(
+    profile: string,
+    node = ["--bin", executable()],
+  ): readonly [exitCode: number, errors: string] {
+    const eddy = [executable(), "test", ...ECHO, ...node];
     const { exitCode, stderr } = Bun.spawnSync([container, profile, ...eddy], { cwd: directory });
     return [exitCode, stderr.toString().replaceAll(/\s+/gu, " ")];
   }
@@ -130,6 +133,13 @@ describe.if(canTrace && isInstalled("cc", "the container tests"))("in a containe
   ])("tracing fails under the %s profile, and the error suggests --cap-add", (profile, call) => {
     const advice = `denies the ${call} system call. In a container, add --cap-add SYS_PTRACE`;
     expect(runUnder(profile)).toEqual([64, expect.stringContaining(advice)]);
+  });
+
+  test("the error blames --durable if a library node needs tracing only for that", () => {
+    const echo = join(import.meta.dir, "../../../../src/examples/echo.ts");
+    const [exitCode, errors] = runUnder("no-ptrace", ["--durable", "--bin", echo]);
+    expect([exitCode, errors]).toEqual([64, expect.stringContaining("here: with --durable, ")]);
+    expect(errors).not.toContain("Only programs");
   });
 
   test("tracing works with --cap-add SYS_PTRACE", () => {
