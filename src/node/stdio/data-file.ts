@@ -25,7 +25,8 @@ const SCHEMA =
 
 /**
  * The busy timeout lets a restarted node wait for its killed predecessor to release the lock.
- * `fullfsync` is for macOS, where a plain fsync does not flush the drive's cache.
+ * `fullfsync` is for macOS, where a plain fsync lets the drive reorder writes. Apple's SQLite, which
+ * Bun uses there, then orders them but does not flush the drive's cache.
  */
 const PRAGMAS = `
   PRAGMA busy_timeout = 2000;
