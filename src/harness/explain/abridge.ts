@@ -45,7 +45,7 @@ const MAX_FINAL_ROWS = 5;
 /** The most rows for the messages that bear directly on the failure. */
 const MAX_RELEVANT_ROWS = 6;
 
-/** The most faults that take precedence over the operations on the key at fault. */
+/** The most faults that take precedence over all other operations on the keys at fault. */
 const MAX_CLOSE_FAULTS = 3;
 
 /** A proof that does not fit starts with this many operations at fault. */
@@ -101,9 +101,8 @@ function findServiceValues({
 
 /**
  * Returns at most `maxRows` entries. In order of priority, these are the proof, the relevant
- * messages, a few close faults, other operations on the keys at fault, the remaining faults, the
- * remaining operations, and other messages. A fault is close if it overlaps the period of the proof
- * and of the operations on those keys that fit.
+ * messages, close faults and other operations on the keys at fault, distant faults, the remaining
+ * operations, and other messages.
  */
 export function abridge(
   run: LinkedRun,
@@ -146,15 +145,22 @@ export function abridge(
   const onKey = nearOperations
     .filter((entry) => isOnKey(entry) && !kept.has(entry))
     .slice(0, Math.max(0, room - kept.size));
-  const period = [...anchors, ...onKey.map(({ timeNs }) => timeNs)];
+  const earlier = onKey.filter(({ timeNs }) => timeNs <= Math.max(...anchors));
+  const period = [...anchors, ...earlier.map(({ timeNs }) => timeNs)];
   const nearFaults = sortBy(faults, ([start, end]) => distance(start?.timeNs ?? 0, end?.timeNs));
-  const close = nearFaults.filter((steps) => overlaps(steps, period)).slice(0, MAX_CLOSE_FAULTS);
-  for (const steps of new Set([...close, ...nearFaults])) {
-    const added = steps.filter((step) => !kept.has(step));
-    const limit = close.includes(steps) ? room : room - onKey.length;
-    if (kept.size + added.length <= limit) keep(added);
-  }
+  const keepFaults = (candidates: Choices["faults"], reservedRows: number): void => {
+    for (const steps of candidates) {
+      const added = steps.filter((step) => !kept.has(step));
+      if (kept.size + added.length <= room - reservedRows) keep(added);
+    }
+  };
+  // Any of these faults may be the cause, unlike an operation that comes after the proof.
+  const close = nearFaults.filter((steps) => overlaps(steps, period));
+  keepFaults(close.slice(0, MAX_CLOSE_FAULTS), 0);
+  keepFaults(close, earlier.length);
+  keepFaults(nearFaults, onKey.length);
   keep(relevant);
+  keep(earlier);
   keep(nearOperations);
 
   // The messages that closely follow a row are the most likely to have something to do with it.

@@ -304,6 +304,21 @@ describe("a long run", () => {
     expect(counts).toEqual(expected);
   });
 
+  test("keeps the faults that precede the failure before the operations that follow it", async () => {
+    const faults = [100, 200, 300, 400, 500].map(
+      (atMs) => `${atMs}ms cut n0 from n1; ${atMs + 5}ms heal`,
+    );
+    const scenario = [
+      ...writes(0, 0, 1),
+      ...faults,
+      '600ms ask n0 {"type":"read","key":0}',
+      ...writes(0, 601, 24),
+    ];
+    const node = canned({ write: "", read: '"value":2,' });
+    const shown = lines(await run("-w lin-kv --node-count 2", scenario.join(";"), node));
+    expect(shown.filter((line) => line === "heal")).toHaveLength(5);
+  });
+
   test("keeps the write that stored a value which the wrong read used, and the one before", async () => {
     const shown = lines(
       await run("-w g-counter --node-count 1", '0s ask n0 {"type":"add","delta":5}', forgetful),
