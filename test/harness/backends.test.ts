@@ -84,7 +84,7 @@ test("writes an unhandled rejection to the log of the node that caused it", asyn
   const { output, errors, exitCode } = await startIn(directory, [...ECHO, path]).ended;
   const log = readFileSync(join(directory, "store/latest/node-logs/n1.log"), "utf8");
   expect(log).toContain("Unhandled rejection during the test: RangeError: too far");
-  expect(output).toContain(" logged an exception and kept running");
+  expect(output).toContain(" logged an exception");
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 

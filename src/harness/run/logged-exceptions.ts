@@ -90,7 +90,7 @@ const NUMBER = /0x[\da-f]+|\d+/giu;
 const NUMERIC: Intl.CollatorOptions = { numeric: true };
 
 /**
- * Describes an exception in one sentence, such as "n0 and n1 logged an exception and kept running
+ * Describes an exception in one sentence, such as "n0 and n1 logged an exception
  * (node-logs/n0.log): KeyError: 'x'". `logDir` is the directory of the nodes' logs. The default
  * `logDir` is a path relative to the run directory.
  */
@@ -99,5 +99,5 @@ export function describeException(
   logDir: string = "node-logs",
 ): string {
   const path = `${logDir}/${nodes[0]}.log`;
-  return `${formatList(nodes)} logged an exception and kept running (${path}): ${reason}`;
+  return `${formatList(nodes)} logged an exception (${path}): ${reason}`;
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the nodes that never answered, and those whose final state is unknown because their final
- * reads did not succeed. Maelstrom's checkers ignore timeouts, so a test can pass in Maelstrom even
- * if every node has deadlocked.
+ * Finds the nodes that never answered in time, and those whose final state is unknown because their
+ * final reads did not succeed. Maelstrom's checkers ignore timeouts, so a test can pass in Maelstrom
+ * even if every node has deadlocked.
  */
 
 import {
@@ -25,7 +25,7 @@ export interface UnresponsiveNode {
   readonly read: Call;
   /** When the node last replied to a client in time. Undefined if it never did. */
   readonly lastReplyMs: number | undefined;
-  /** True if the node never answered a read, but answered other requests after one timed out. */
+  /** True if the node answered no read in time, but did answer others after one timed out. */
   readonly ignoresReads: boolean;
 }
 
@@ -67,7 +67,7 @@ function isIgnoredType({ node, invocation: { f } }: Call, calls: readonly Call[]
 }
 
 /**
- * For each node that never answered a client, the number of requests that timed out while the node
+ * For each node that never answered in time, the number of requests that timed out while the node
  * was neither killed nor paused. Omits nodes without such a timeout, and nodes of unknown name.
  */
 export function findSilentNodes(

@@ -329,7 +329,7 @@ function listCaveats(verdict: Verdict): string[] {
   return caveats;
 }
 
-/** Names the nodes that never answered, and those whose final state is unknown. */
+/** Names the nodes that never answered in time, and those whose final state is unknown. */
 function describeMissingReplies({
   workload,
   unresponsiveNodes,

@@ -112,7 +112,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly unrecoveredNodes: readonly string[];
   /** Running nodes on which a final read timed out. */
   readonly unresponsiveNodes: readonly UnresponsiveNode[];
-  /** Running nodes that never answered a client, each with its number of timeouts. */
+  /** Running nodes that never answered in time, each with its number of timeouts. */
   readonly silentNodes: readonly (readonly [node: string, timeouts: number])[];
   /** Nodes without a successful final read, for whatever reason. */
   readonly unreadNodes: readonly string[];

@@ -237,7 +237,7 @@ describe("logged exceptions", () => {
   test("are quoted once, with the nodes that logged them and the path of one log", () => {
     const exceptions = collect({ n10: PYTHON_THREAD, n2: PYTHON_THREAD, n3: "fine" }).list();
     expect(exceptions.map((exception) => describeException(exception))).toEqual([
-      "n2 and n10 logged an exception and kept running (node-logs/n2.log): " +
+      "n2 and n10 logged an exception (node-logs/n2.log): " +
         "TypeError: Object of type set is not JSON serializable",
     ]);
   });

@@ -342,7 +342,7 @@ describe("reasons and caveats", () => {
 
   test("quotes a logged exception as the first reason of an invalid run, or as a caveat of a valid one", () => {
     const exceptions = [{ reason: "KeyError: 7", nodes: ["n0", "n1"], timeMs: 5 }];
-    const text = "n0 and n1 logged an exception and kept running (run/logs/n0.log): KeyError: 7";
+    const text = "n0 and n1 logged an exception (run/logs/n0.log): KeyError: 7";
     const summarize = (builder: HistoryBuilder): unknown =>
       summarizeVerdict(builder.check({ exceptions }), undefined, "run/logs");
     const invalid = summarize(history().broadcast(0).read());
