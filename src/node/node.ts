@@ -23,9 +23,12 @@ import { type Timer, Timers } from "./timers.ts";
 
 /**
  * Handles one message. If the handler throws an RpcError, the sender receives that error's code and
- * text. Any other exception becomes error 13 (crash).
+ * text. Any other exception becomes error 13 (crash). If an async handler fails so late that its
+ * client may have timed out, the error is only logged.
  */
 export type Handler = (message: Message) => void | Promise<void>;
+
+type AsyncHandler = (message: Message) => Promise<void>;
 
 export interface RpcOptions {
   /** Reject with error 0 (timeout) after this long. Defaults to 5 s. Infinity means no timeout. */
@@ -36,6 +39,12 @@ export interface RpcOptions {
 
 /** The same timeout as Maelstrom's clients use. */
 const DEFAULT_RPC_TIMEOUT_MS = 5000;
+
+/**
+ * A client gets no error from a handler that fails after this long, because Maelstrom stops reading
+ * a node that replies to a client that has left. The rest of the client's 5 s allows for queueing.
+ */
+const LATE_FAILURE_MS = 4750;
 
 /**
  * The error text for requests that arrive after `init` has failed. A failed `init` cannot be
@@ -136,7 +145,7 @@ export class Node {
    */
   on(type: string, handler: Handler): void {
     if (this.#handlers.has(type)) throw new Error(`A handler for ${type} is already registered`);
-    this.#handlers.set(type, handler);
+    this.#handlers.set(type, isAsync(handler) ? this.#timeFromStart(handler) : handler);
   }
 
   /**
@@ -345,10 +354,18 @@ export class Node {
       const handler = this.#handlers.get(type);
       if (!handler) throw new RpcError(ErrorCode.notSupported, `no handler for ${excerpt(type)}`);
       const result = handler(message);
-      if (result instanceof Promise) this.#failOnRejection(message, result);
+      if (result instanceof Promise) this.#failOnRejection(message, result, this.now());
     } catch (error) {
       this.#fail(message, error);
     }
+  }
+
+  /** Counts the time before the first `await`, without a clock reading for synchronous handlers. */
+  #timeFromStart(handler: AsyncHandler): Handler {
+    return (message) => {
+      const startMs = this.now();
+      this.#failOnRejection(message, handler(message), startMs);
+    };
   }
 
   /**
@@ -356,17 +373,22 @@ export class Node {
    * closure. If `#dispatch` contained that closure, the JavaScript engine would allocate a scope on
    * every message, even for synchronous handlers.
    */
-  #failOnRejection(message: Message, result: Promise<void>): void {
-    result.catch((error: unknown) => this.#fail(message, error));
+  #failOnRejection(message: Message, result: Promise<void>, startMs: number): void {
+    result.catch((error: unknown) => this.#fail(message, error, this.now() - startMs));
   }
 
-  /** Logs why a message could not be handled, and replies with the error. */
-  #fail(message: Message, error: unknown): void {
+  /** Logs why a message could not be handled, and replies with the error unless it is too late. */
+  #fail(message: Message, error: unknown, elapsedMs = 0): void {
     this.log(
       errorLogLevel(error),
       `Cannot handle ${excerpt(message.line)}: ${formatThrown(error)}`,
     );
     if (message.answered) return;
+    if (elapsedMs >= LATE_FAILURE_MS && canExpire(message)) {
+      const cause = `its handler failed after ${Math.round(elapsedMs)} ms`;
+      if (this.#claimReply(message)) this.#logWithheld(message, cause);
+      return;
+    }
     const code = error instanceof RpcError ? error.code : ErrorCode.crash;
     this.reply(message, { type: "error", code, text: getErrorMessage(error) });
   }
@@ -403,9 +425,13 @@ export class Node {
     if (typeof request.body.msg_id !== "number") return false;
     request.answered = true;
     if (!request.isExpired) return true;
-    const reason = "the process stalled, so the client may have timed out";
-    this.log("warn", `Withheld the reply to ${excerpt(request.line)}: ${reason}`);
+    this.#logWithheld(request, "the process stalled");
     return false;
+  }
+
+  #logWithheld({ line }: Message, cause: string): void {
+    const reason = `${cause}, so the client may have timed out`;
+    this.log("warn", `Withheld the reply to ${excerpt(line)}: ${reason}`);
   }
 
   #sendEnvelope(dest: string): string {
@@ -453,6 +479,11 @@ export class Node {
  */
 function canExpire({ src, body }: Message): boolean {
   return isClient(src) && body.type !== "init";
+}
+
+/** True for a function that is declared `async`. Any other may still return a promise. */
+function isAsync(handler: Handler): handler is AsyncHandler {
+  return Object.prototype.toString.call(handler) === "[object AsyncFunction]";
 }
 
 function serialize(body: Body | string): string {

@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { ErrorCode, RpcError } from "../../src/node/errors.ts";
+import { KV } from "../../src/node/kv.ts";
 import { type Body } from "../../src/node/message.ts";
-import { Node } from "../../src/node/node.ts";
+import { type Handler, Node, type RpcOptions } from "../../src/node/node.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, INIT_OK, line, message } from "../support/messages.ts";
 
@@ -377,4 +378,50 @@ test("rejects an invalid delay or resend interval before doing anything", async 
     new Error("Cannot resend every 0 ms"),
   );
   expect([host.take(), host.wakeMs]).toEqual([[], Infinity]);
+});
+
+/** Sends a request to this handler, and lets 20 s pass. */
+function handleSlowly(src: string, makeHandler: (node: Node, host: MemoryHost) => Handler) {
+  const { host, node } = startNode();
+  node.on("work", makeHandler(node, host));
+  node.receive(line(src, { type: "work", msg_id: 7 }));
+  host.pass(20_000, node);
+  const replies = host.lines.filter((text) => text.includes('"in_reply_to":7'));
+  return { types: replies.map((text) => JSON.parse(text).body.type), logged: host.logged };
+}
+
+async function ping(node: Node, options: RpcOptions = {}): Promise<void> {
+  await node.rpc("n3", { type: "ping" }, options);
+}
+
+test.each<[string, (node: Node, host: MemoryHost) => Handler]>([
+  ["an RPC", (node) => async () => await ping(node)],
+  ["a promise from a plain function", (node) => () => ping(node)],
+  ["a key-value request", (node) => async () => await new KV(node, "lin-kv").write("a", 1)],
+  [
+    "two short RPCs",
+    (node) => async () => {
+      await ping(node, { timeoutMs: 2500 }).catch(() => ping(node, { timeoutMs: 2500 }));
+    },
+  ],
+  [
+    "work before its first await",
+    (node, host) => async () => {
+      host.nowMs += 4000;
+      await ping(node, { timeoutMs: 1000 });
+    },
+  ],
+])("only a peer gets the error of a handler that spent 5 s on %s", (_, makeHandler) => {
+  const { types, logged } = handleSlowly("c1", makeHandler);
+  expect(types).toEqual([]);
+  expect(logged.at(-1)).toMatch(/^warn Withheld .* its handler failed after 5000 ms/u);
+  expect(handleSlowly("n2", makeHandler).types).toEqual(["error"]);
+});
+
+test("a client still gets a timely error, and a handler's own late reply", () => {
+  const timely = handleSlowly("c1", (node) => () => ping(node, { timeoutMs: 4500 }));
+  const own = handleSlowly("c1", (node) => async (request) => {
+    await ping(node).catch(() => node.reply(request, { type: "error", code: 11 }));
+  });
+  expect([timely.types, own.types]).toEqual([["error"], ["error"]]);
 });
