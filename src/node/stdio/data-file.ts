@@ -19,6 +19,7 @@ import { getErrorMessage } from "../errors.ts";
 import { type Disk, type OpenDisk } from "./durable-output.ts";
 import { checkHeader, type FileHeader, formatHeader } from "./file-header.ts";
 import { readLegacyFile } from "./legacy-file.ts";
+import { findPendingJournal, isForeignWalDatabase } from "./sqlite-probe.ts";
 
 const SCHEMA =
   "CREATE TABLE commits (id INTEGER PRIMARY KEY, crc INTEGER NOT NULL, records TEXT NOT NULL)";
@@ -31,7 +32,6 @@ const SCHEMA =
 const PRAGMAS = `
   PRAGMA busy_timeout = 2000;
   PRAGMA locking_mode = EXCLUSIVE;
-  PRAGMA journal_mode = DELETE;
   PRAGMA synchronous = FULL;
   PRAGMA fullfsync = ON`;
 
@@ -98,13 +98,17 @@ export function dataDirectory(options: DataOptions): OpenDisk {
 export class DataFile implements Disk {
   readonly #options: DataFileOptions;
   readonly #database: Database;
+  /** A journal that SQLite may have applied when it opened the file. */
+  readonly #journalPath: string | undefined;
+  /** True once the file has been accepted, and so may have been written to. */
+  #isAccepted = false;
   #rowCount = 0;
   #lastCrc = 0;
   #uncommitted = "";
 
   /**
    * Opens or creates the file, locks it, and passes each stored record to `restore`. On failure the
-   * file is left unchanged.
+   * file is left unchanged, unless SQLite has applied a leftover journal to it.
    */
   constructor(options: DataFileOptions) {
     const { path } = options;
@@ -114,6 +118,8 @@ export class DataFile implements Disk {
     // first commit, where SQLite reports merely that it cannot open its journal.
     accessSync(dirname(path), constants.W_OK);
     const existed = existsSync(path);
+    if (isForeignWalDatabase(path, SCHEMA)) throw this.#corruptionError("unexpected schema");
+    this.#journalPath = findPendingJournal(path);
     this.#database = this.#translateErrors(() => new Database(path));
     try {
       this.#translateErrors(() => this.#recover(existed));
@@ -162,7 +168,10 @@ export class DataFile implements Disk {
       this.#restoreRow(records);
       this.#insert(records);
     }
+    this.#isAccepted = true;
     this.#database.run("COMMIT");
+    // Another tool may have switched the file to a write-ahead log. Switching back modifies it.
+    this.#database.run("PRAGMA main.journal_mode = DELETE");
   }
 
   /**
@@ -236,9 +245,15 @@ export class DataFile implements Disk {
   }
 
   #corruptionError(reason: string): Error {
+    const { path } = this.#options;
+    const state =
+      this.#journalPath === undefined
+        ? "The file was not modified. "
+        : `SQLite may have applied the leftover ${this.#journalPath} to it. `;
     return new Error(
-      `${this.#options.path} is corrupt or is not an eddy data file: ${reason}. The file was not ` +
-        "modified. Restore an intact copy, or remove it to start without its values",
+      `${path} is corrupt or is not an eddy data file: ${reason}. ${this.#isAccepted ? "" : state}` +
+        `Restore an intact copy and delete any ${path}-journal, or remove the file to start ` +
+        "without its values",
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Non-blocking logging to stderr. Logging must never stall the node, so lines are dropped when the
- * process that reads stderr falls too far behind.
+ * Logs to stderr. Lines are dropped when the process that reads stderr falls too far behind, so that
+ * logging does not stall the node. Writes to a terminal still block.
  */
 
 /**

@@ -131,6 +131,15 @@ describe("a commit interrupted by a crash or a power failure", () => {
     }
   });
 
+  test("is named in the error if its journal damages a restored backup", () => {
+    data.session();
+    data.execute("PRAGMA page_size = 512", "VACUUM");
+    const backup = data.bytes;
+    writeSnapshot(backup, interruptCommit().journal);
+    expect(() => data.open()).toThrow(`may have applied the leftover ${data.path}-journal`);
+    expect(data.bytes).not.toEqual(backup);
+  });
+
   test("never yields wrong records if a bit in its journal flips", () => {
     const { during, journal } = interruptCommit();
     for (let offset = 0; offset < journal.length; offset += 9) {

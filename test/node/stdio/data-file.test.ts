@@ -1,6 +1,14 @@
 import { Database } from "bun:sqlite";
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
-import { chmodSync, existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { DataFile } from "../../../src/node/stdio/data-file.ts";
 import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
 import { TempDataFile, HEADER } from "./temp-data-file.ts";
@@ -104,6 +112,18 @@ describe("rejects, and does not modify,", () => {
       `${CORRUPT}unexpected schema`,
     ],
     [
+      "another program's database with commits in its write-ahead log",
+      copyOpenWalDatabase,
+      {},
+      `${CORRUPT}unexpected schema. The file was not modified.`,
+    ],
+    [
+      "another run's file in WAL mode",
+      () => data.execute("PRAGMA journal_mode = WAL"),
+      { run: "8" },
+      'belongs to run "7", not "8"',
+    ],
+    [
       "a file in a newer format",
       () => replaceHeader('{"eddy":3}'),
       {},
@@ -165,6 +185,23 @@ describe("rejects, and does not modify,", () => {
     expect(() => data.open(header)).toThrow(`${data.path} ${message}`);
     expect(data.bytes).toEqual(before);
   });
+});
+
+function copyOpenWalDatabase(): void {
+  const path = `${data.directory}/other.sqlite`;
+  using database = new Database(path);
+  database.run("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; CREATE TABLE a (b)");
+  for (const suffix of ["", "-wal"]) copyFileSync(path + suffix, data.path + suffix);
+}
+
+test("takes its own file out of WAL mode, and keeps it locked", () => {
+  data.session(["1"]);
+  data.execute("PRAGMA journal_mode = WAL");
+  const { file, records } = data.open();
+  expect(() => data.execute("SELECT * FROM commits")).toThrow("locked");
+  file.close();
+  using database = new Database(data.path);
+  expect([records, database.query("PRAGMA journal_mode").values()]).toEqual([["1"], [["delete"]]]);
 });
 
 /** Recreates the file with the given header, as another version of eddy might write it. */
