@@ -4,11 +4,14 @@
  */
 
 import { isObject } from "../../node/json.ts";
+import { type Offset } from "../checkers/kafka/log.ts";
 import { formatSeconds, type Call } from "../history/calls.ts";
 import { historyTimeNs } from "../journal/calls.ts";
 import { payloadOf, type Exchange } from "../journal/exchanges.ts";
 import { toRequest } from "../plan/requests.ts";
+import { INTEGER } from "../run/clients.ts";
 import { FAILED_FINAL_READ } from "../workloads/failure.ts";
+import { toOffset } from "../workloads/kafka.ts";
 import { asArray, show } from "../workloads/requests.ts";
 import { describeError } from "./describe.ts";
 import { type LinkedRun } from "./operations.ts";
@@ -25,9 +28,9 @@ interface Page {
   readonly poll: Exchange;
   readonly key: string;
   /** The offset that the client asked for. */
-  readonly start: number;
+  readonly start: Offset;
   /** The offset of each message in the reply. */
-  readonly offsets: ReadonlyMap<unknown, number>;
+  readonly offsets: ReadonlyMap<unknown, Offset>;
 }
 
 const SKIP = "poll-skip";
@@ -93,16 +96,16 @@ function findPages(
   const keys = new Set(messages.map(({ key }) => key));
   const pages = callsThatMissed(run).flatMap((call) => {
     const poll = run.requests.get(call);
-    const starts = poll?.request.content["offsets"];
-    const lists = poll?.reply?.content["msgs"];
+    const starts = poll && payloadOf(poll.request)["offsets"];
+    const lists = poll?.reply && payloadOf(poll.reply)["msgs"];
     if (poll === undefined || !isObject(starts) || !isObject(lists)) return [];
     const asked = Object.entries(starts).filter(([key]) => keys.has(key));
     return asked.map(([key, start]): Page => {
       const pairs = asArray(lists[key]).map(asArray);
       const offsets = new Map(
-        pairs.flatMap(([at, msg]) => (typeof at === "number" ? [[msg, at]] : [])),
+        pairs.flatMap(([at, msg]) => (INTEGER.includes(at) ? [[msg, toOffset(at)]] : [])),
       );
-      return { call, poll, key, start: Number(start), offsets };
+      return { call, poll, key, start: toOffset(start), offsets };
     });
   });
   return Map.groupBy(pages, ({ key }) => key);

@@ -20,7 +20,7 @@ import { type Incidents } from "./incidents.ts";
 import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { describeOutput, excerpt, formatList } from "../history/text.ts";
 import { type Clock } from "./time.ts";
-import { formatLine, withExactNumbers } from "./wire.ts";
+import { formatLine, withExactNumbers, withPlainNumbers } from "./wire.ts";
 
 interface ClientContext {
   readonly clock: Clock;
@@ -90,6 +90,7 @@ export class Client {
     const { promise, resolve } = Promise.withResolvers<PacketContent | RequestError>();
     const type = `${body["type"]}`;
     const content = { ...body, msg_id: ++this.#msgId };
+    const text = JSON.stringify(content);
     this.#lastRequest = { type, schema, timeoutMs };
     this.#replyTypes.add(`${type}_ok`);
     const deadline = clock.at(clock.now() + timeoutMs, () => this.#settle?.());
@@ -105,7 +106,7 @@ export class Client {
     // Do not move this call into the executor of a `new Promise`. In virtual time, the node can
     // reply and then throw before `send` returns. The reply would already have resolved the
     // promise, so the exception would be silently discarded.
-    network.send(this.#name, this.node, JSON.stringify(content), content);
+    network.send(this.#name, this.node, text, withPlainNumbers(content, text));
     return promise;
   }
 

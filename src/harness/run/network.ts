@@ -17,7 +17,7 @@ export interface Packet {
   readonly dest: string;
   /** The body's JSON text, exactly as the sender wrote it. */
   readonly body: string;
-  /** The parsed body. */
+  /** The parsed body, in which numbers may be rounded. See `withExactNumbers`. */
   readonly content: PacketContent;
 }
 

@@ -281,3 +281,11 @@ export function withExactNumbers(parsed: PacketContent, text: string): PacketCon
   });
   return isObject(exact) ? exact : parsed;
 }
+
+/**
+ * The inverse of `withExactNumbers`, for a packet's `content`. A `JSON.rawJSON` object must not get
+ * into a journal, because it can neither be sent to another process nor be used as a number.
+ */
+export function withPlainNumbers(exact: PacketContent, text: string): PacketContent {
+  return isExact(text) ? exact : JSON.parse(text);
+}

@@ -33,6 +33,8 @@ export interface Requests {
   /** A field that holds a list of steps, any of which the shrinker may remove. */
   readonly stepsField?: string;
   readonly samples?: Samples;
+  /** Describes each field of a scenario's request that has no effect on its operation. */
+  ignoredFields?(body: PacketContent): readonly string[];
   /**
    * Formats a request for a timeline. `result` is the completion's `:value`, or undefined unless
    * the operation succeeded. Defaults to `describeRequest`.

@@ -1,6 +1,7 @@
 /** Short message labels for the arrows in a diagram. */
 
 import { ERROR_NAMES } from "../../harness/run/clients.ts";
+import { memberText } from "../../node/json.ts";
 import { type Message } from "./messages.ts";
 import { type Body } from "./carried-values.ts";
 import { truncate } from "./format.ts";
@@ -27,19 +28,19 @@ export function formatLabel({ type, body }: Message): string {
   const name = truncate(type) || "(no type)";
   if (body === undefined) return name;
   const content: Body = JSON.parse(body);
-  const { key, from, to, txn, code } = content;
+  const { txn, code } = content;
   const errorName = type === "error" ? ERROR_NAMES.get(code) : undefined;
   if (errorName !== undefined) return errorName;
   if (Array.isArray(txn)) return truncate(txn.map(formatMicroOperation).join(", "));
   // In eddy's gossip protocol, `ask` marks a push as a sync request and `re` marks it as the reply.
   if (type === "push")
     return `${name}${"ask" in content ? " sync" : ""}${"re" in content ? " reply" : ""}`;
-  const payload = PAYLOAD_KEYS.map((payloadKey) => content[payloadKey]).find(
-    (json) => json !== undefined,
-  );
-  const value =
-    from === undefined ? formatField(payload) : `${formatField(from)} → ${formatField(to)}`;
-  const details = [formatField(key), value].filter((text) => text !== "");
+  // `JSON.parse` may have rounded a number.
+  const field = (key: string): string =>
+    typeof content[key] === "number" ? (memberText(body, [key]) ?? "") : formatField(content[key]);
+  const payloadKey = PAYLOAD_KEYS.find((key) => key in content) ?? "value";
+  const value = "from" in content ? `${field("from")} → ${field("to")}` : field(payloadKey);
+  const details = [field("key"), value].filter((text) => text !== "");
   return truncate([name, details.join(" = ")].join(" ").trim());
 }
 
