@@ -21,6 +21,11 @@ export class VirtualTimeFailure extends Error {
   }
 }
 
+/** Thrown if a pool and its worker cannot exchange a message. It says nothing about the node. */
+export class IpcError extends Error {
+  override readonly name = "IpcError";
+}
+
 /**
  * Returns the text to print for an error. For an expected error, such as bad input or a failed
  * system call, the text is a short message. Any other error is a bug in eddy, so the text is the
@@ -32,7 +37,7 @@ export function describeFailure(error: unknown): string {
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
   const isKnown =
-    [BrokenInput, SpawnError, TracerLimit, VirtualTimeFailure].some(
+    [BrokenInput, IpcError, SpawnError, TracerLimit, VirtualTimeFailure].some(
       (type) => error instanceof type,
     ) || "syscall" in error;
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);

@@ -4,12 +4,13 @@
  */
 
 import { availableParallelism } from "node:os";
+import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
 import { needsTracing } from "../backends.ts";
 import { type BackendContext } from "../clusters/backend.ts";
 import { inDirectory, makeTemporaryDirectory } from "../clusters/directory.ts";
 import { selfCommand } from "../clusters/process/command.ts";
 import { WorkloadError } from "../custom/user-code.ts";
-import { VirtualTimeFailure } from "../errors.ts";
+import { IpcError, VirtualTimeFailure } from "../errors.ts";
 import { startWatchdog } from "../clusters/process/watchdog.ts";
 import { replay, type RecordingLimits } from "../run/recording.ts";
 import { type Outcome } from "../run/outcome.ts";
@@ -151,6 +152,7 @@ export class WorkerBackend implements PooledBackend {
 function unwrap(reply: WorkerReply): WorkerReply {
   if (reply.type === "workload-error") throw new WorkloadError(reply.message);
   if (reply.type === "unsupported") throw new VirtualTimeFailure(reply.reason, reply.message);
+  if (reply.type === "unsent") throw new IpcError(reply.message);
   if (reply.type === "failed") throw new VirtualTimeFailure(reply.message);
   return reply;
 }
@@ -234,8 +236,11 @@ class WorkerProcess {
   #send(request: WorkerRequest): void {
     try {
       this.#child.send(request);
-    } catch {
-      // The worker has died. The `onExit` callback settles the pending request.
+    } catch (error) {
+      // If the worker has died, the `onExit` callback settles the pending request.
+      if (getErrorCode(error) === "ERR_IPC_CHANNEL_CLOSED") return;
+      const message = `a test could not be sent to a worker process: ${getErrorMessage(error)}`;
+      this.#onReply({ type: "unsent", message });
     }
   }
 }

@@ -10,6 +10,7 @@
 
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { getErrorMessage } from "../../node/errors.ts";
 import { openBackend } from "../backends.ts";
 import { type Backend } from "../clusters/backend.ts";
 import { setTemporaryRoot } from "../clusters/directory.ts";
@@ -65,6 +66,8 @@ export type WorkerReply =
    */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
   | { readonly type: "workload-error"; readonly message: string }
+  /** A request or its reply could not be passed between the two processes. */
+  | { readonly type: "unsent"; readonly message: string }
   | { readonly type: "failed"; readonly message: string };
 
 /** Sent periodically during a run, and when it ends. */
@@ -77,7 +80,18 @@ export interface WorkerProgress extends Progress {
 export async function runWorker(library: Library): Promise<void> {
   const worker = new TrialWorker(library);
   process.on("message", (request: WorkerRequest) => {
-    worker.handle(request).then(reply, (error: unknown) => reply(toReply(error)));
+    // If not even the error can be sent, exit. The parent notices that.
+    worker
+      .handle(request)
+      .catch(toReply)
+      .then(reply)
+      .catch((error: unknown) =>
+        reply({
+          type: "unsent",
+          message: `a worker process could not send its result: ${getErrorMessage(error)}`,
+        }),
+      )
+      .catch(() => process.exit(1));
   });
   await new Promise((resolve) => process.on("disconnect", resolve));
 }
@@ -132,7 +146,7 @@ class TrialWorker {
     if (this.#backend === undefined) throw new Error("The worker has not been prepared");
     const { recording, observer } = startRecording(limits);
     using meter = new ProgressMeter((progress, isFinal) => {
-      reply({ type: "progress", ...progress, isFinal });
+      process.send?.({ type: "progress", ...progress, isFinal } satisfies WorkerProgress);
     });
     const outcome = await this.#backend.run(options, {
       directory,
@@ -147,8 +161,11 @@ class TrialWorker {
   }
 }
 
-function reply(message: WorkerReply | WorkerProgress | undefined): void {
-  if (message !== undefined) process.send?.(message);
+async function reply(message: WorkerReply | undefined): Promise<void> {
+  if (message === undefined) return;
+  await new Promise<void>((resolve, reject) => {
+    process.send?.(message, (error: Error | null) => (error ? reject(error) : resolve()));
+  });
 }
 
 function toReply(error: unknown): WorkerReply {

@@ -1,5 +1,6 @@
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { openPool } from "../../../src/harness/pool/pool.ts";
+import { emptyDirectory, writeFiles } from "../../support/directory.ts";
 import { executable } from "../../support/executable.ts";
 import { runCommand } from "../../support/process.ts";
 import { NEVER_ABORTED } from "../../support/runs.ts";
@@ -48,4 +49,30 @@ test("a cluster that is too large for one process per node stays in virtual time
   const args = ["--node-count", "1000", "--time-limit", "0", "--test-count", "1", "--json"];
   const { output } = await runCommand("fuzz", "-w", "echo", ...args);
   expect(JSON.parse(output).fuzz).toMatchObject({ "run-count": 1, "real-time-run-count": 0 });
+});
+
+describe("a worker that cannot send", () => {
+  const directory = emptyDirectory();
+
+  test.each([
+    ["its result", 'type === "recorded"', [], "could not send its result"],
+    [
+      "even the error",
+      '!["ready", "progress"].includes(type)',
+      ["--virtual"],
+      "exited with code 1",
+    ],
+  ])("%s ends the command", async (_, isBroken, options, text) => {
+    // A library node runs inside the worker, so it can spoil the worker's messages.
+    writeFiles(directory, {
+      "node.ts": `import { Node } from "eddy";
+        const send = process.send.bind(process);
+        process.send = ({ type, ...rest }, ...args) =>
+          send({ type, ...rest, extra: ${isBroken} && JSON.rawJSON("1") }, ...args);
+        export const makeNode = (host) => new Node(host);`,
+    });
+    const args = ["-w", "echo", "--jobs", "1", "--no-save", "--bin", `${directory}/node.ts`];
+    const { exitCode, errors } = await runCommand("fuzz", ...args, ...options);
+    expect([exitCode, errors]).toEqual([3, expect.stringContaining(text)]);
+  });
 });
