@@ -4,13 +4,15 @@ import { isGeneratedStep, type Scenario } from "../run/faults/scenario.ts";
 import { type Random } from "../run/random.ts";
 import {
   type Caller,
+  type Invocation,
   type OperationOptions,
   type ScriptableGenerator,
 } from "../run/runnable-workload.ts";
 import { type Definition } from "./definition.ts";
+import { LargeIntegers } from "./large-integers.ts";
 import { toClientOperation, toInvocation } from "./operations.ts";
 import { type UserCode } from "./user-code.ts";
-import { type Body, parseRequest } from "./values.ts";
+import { type Body, isBody, parseRequest } from "./values.ts";
 
 export function makeGenerator(
   { generate, resultCodes, final }: Definition,
@@ -30,9 +32,12 @@ export function makeGenerator(
     };
     return code.run("generate", () => parseRequest(generate(context), "the request"));
   };
+  const integers = new LargeIntegers();
+  const invoke = (request: Body): Invocation => toInvocation(request, resultCodes, integers);
   const generator: ScriptableGenerator = {
     nextRequest,
-    next: (caller) => toInvocation(nextRequest(caller), resultCodes),
+    next: (caller) => invoke(nextRequest(caller)),
+    invocationFor: (body) => (isBody(body) ? invoke(body) : undefined),
   };
   if (final === undefined) return generator;
   const asked = new Set<string>();
@@ -41,7 +46,7 @@ export function makeGenerator(
     final({ node }) {
       if (asked.has(node)) return undefined;
       asked.add(node);
-      return toInvocation(final, resultCodes);
+      return invoke(final);
     },
   };
 }

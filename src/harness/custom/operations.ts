@@ -6,16 +6,21 @@
 import { type ClientOperation } from "../../testing/workload.ts";
 import { type WorkloadInput } from "../checkers/checker.ts";
 import { type Call, formatCallTimes, formatNode, scenarioProcess } from "../history/calls.ts";
-import { fromJson, toJson } from "../history/edn.ts";
+import { fromJson, toJson, toRoundedJson } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { excerpt } from "../history/text.ts";
 import { findErrorCode } from "../run/clients.ts";
 import { type PacketContent } from "../run/network.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { asArray, show } from "../workloads/requests.ts";
+import { LargeIntegers } from "./large-integers.ts";
 import { type Body, isBody, withoutIds } from "./values.ts";
 
-export function toInvocation(request: Body, resultCodes: readonly unknown[]): Invocation {
+export function toInvocation(
+  request: Body,
+  resultCodes: readonly unknown[],
+  integers: LargeIntegers = new LargeIntegers(),
+): Invocation {
   const isResult = ({ type, code }: PacketContent): boolean =>
     type === "error" ? resultCodes.includes(code) : typeof type === "string";
   return {
@@ -24,16 +29,14 @@ export function toInvocation(request: Body, resultCodes: readonly unknown[]): In
     value: fromJson(request),
     failsOn: "definite errors",
     async perform(send) {
-      const reply = withoutIds(await send(request, { isResult }));
-      // The harness keeps numbers exactly as the node wrote them, but a model computes with doubles.
-      return fromJson(JSON.parse(JSON.stringify(reply)));
+      return integers.record(withoutIds(await send(integers.restore(request), { isResult })));
     },
   };
 }
 
 /** Returns a fresh copy of the body in an invocation or an `:ok` completion. */
 export function bodyOf(operation: Operation): Body {
-  const body = toJson(operation.value);
+  const body = toRoundedJson(operation.value);
   if (isBody(body)) return body;
   throw new HistoryError(
     `Expected a message body as the :value, as a workload file records it: ${excerpt(toEdnLine(operation))}`,

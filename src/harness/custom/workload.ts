@@ -11,6 +11,7 @@ import { type Workload } from "../workloads/workload.ts";
 import { checkAgainstModel, keyOf, type PartialVerdict } from "./check-model.ts";
 import { type Definition } from "./definition.ts";
 import { makeGenerator } from "./generator.ts";
+import { rejectCollisions } from "./large-integers.ts";
 import {
   bodyOf,
   describeCall,
@@ -71,6 +72,7 @@ function checkHistory(checkers: readonly Checker[], input: WorkloadInput): Workl
     ({ type, completion }) => type === "ok" && bodyOf(completion).type !== "error",
   );
   const validity = mergeValidity([...parts.map((part) => part.validity), hasSuccess || "unknown"]);
+  if (validity === false) rejectCollisions(calls);
   const reasons = parts.flatMap((part) => part.reasons);
   const unknowns = parts.flatMap((part) => part.unknownText ?? []);
   const anomalies = reasons.map(({ anomalyType = FAILED_CHECK, text, calls = [] }) =>

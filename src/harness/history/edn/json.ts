@@ -74,6 +74,13 @@ export function toJson(value: Edn): Json {
   return (getItems(value) ?? []).map(toJson);
 }
 
+/** Like `toJson`, but rounds a large integer to a double, as `JSON.parse` does. */
+export function toRoundedJson(value: Edn): Json {
+  if (typeof value === "bigint") return Number(value);
+  if (!(value instanceof EdnMap)) return getItems(value)?.map(toRoundedJson) ?? toJson(value);
+  return Object.fromEntries(value.entries.map(([key, item]) => [toKey(key), toRoundedJson(item)]));
+}
+
 /** Serialises a value as JSON, the way it appears in a message. */
 export function toJsonString(value: Edn): string {
   return JSON.stringify(toJson(value));

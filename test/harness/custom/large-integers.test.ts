@@ -1,0 +1,50 @@
+import { expect, test } from "bun:test";
+import { Node } from "eddy";
+import fencing from "../../../src/examples/fencing-workload.ts";
+import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { toScenario } from "../../../src/harness/plan/plan.ts";
+import { planFromHistory } from "../../../src/harness/plan/recorded-plan.ts";
+import { register, run } from "./runs.ts";
+
+const { name: _, ...definition } = fencing;
+const workload = register(definition);
+
+/** A lock whose tokens are above 2^60, and differ by `step`. */
+function lock(step: bigint): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    let last = 2n ** 60n + 1n;
+    let token: object | null = null;
+    node.on("read", (request) => node.reply(request, { type: "read_ok", token }));
+    node.on("acquire", (request) => {
+      if (token !== null) return node.reply(request, { type: "error", code: 22 });
+      last += step;
+      token = JSON.rawJSON(`${last}`);
+      node.reply(request, { type: "acquire_ok", token });
+    });
+    node.on("release", (request) => {
+      if (!request.line.includes(`${last}`))
+        return node.reply(request, { type: "error", code: 22 });
+      token = null;
+      node.reply(request, { type: "release_ok" });
+    });
+    return node;
+  };
+}
+
+test("a request repeats a large token exactly, as does a script of the run", async () => {
+  const { summary, history, spec } = await run(workload, lock(1001n));
+  expect(summary.validity).toBe(true);
+  const scenario = toScenario(planFromHistory(history, spec));
+  expect((await run(workload, lock(1001n), { rate: 0, scenario })).summary.validity).toBe(true);
+});
+
+test.each([0n, -1001n])("large tokens that change by %p are still invalid", async (step) => {
+  expect((await run(workload, lock(step))).summary.validity).toBe(false);
+});
+
+test("a node is not blamed for tokens that the workload cannot tell apart", async () => {
+  await expect(run(workload, lock(1n))).rejects.toThrow(
+    "1152921504606846978 and 1152921504606846979",
+  );
+});
