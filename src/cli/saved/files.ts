@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pickFields } from "../../harness/args.ts";
 import { type SavedFinding } from "../../harness/fuzz/replay.ts";
+import { scenarioWarnings } from "../../harness/plan/requests.ts";
 import { type Trial } from "../../harness/pool/pool.ts";
 import { FAULTS, type FaultName } from "../../harness/run/faults/kinds.ts";
 import { STARTED_FAULTS } from "../../harness/run/faults/scenario.ts";
@@ -124,6 +125,10 @@ export function loadFindings(
       return [];
     }
   });
+}
+
+export function findingWarnings({ path, spec }: SavedFinding): readonly string[] {
+  return scenarioWarnings(spec).map((text) => `${path}: ${text}`);
 }
 
 function listFiles(path: string): readonly string[] {

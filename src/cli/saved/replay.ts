@@ -25,7 +25,7 @@ import {
   stdout,
   type Stream,
 } from "../terminal.ts";
-import { loadFindings, type LoadedFinding } from "./files.ts";
+import { findingWarnings, loadFindings, type LoadedFinding } from "./files.ts";
 import { RUN_OPTIONS } from "./format.ts";
 import { keepFinding, keptToJson } from "./keep.ts";
 import { describeReplay, replayExitCode, replayToJson, toValidity } from "./output.ts";
@@ -64,7 +64,7 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
   const command = { ...buildTestCommand(line), jobs };
   const findings = selectFindings(path, command, values);
   const ignored = IGNORED_OPTIONS.filter((name) => values.has(name));
-  for (const text of command.notes) note(text);
+  for (const text of [...command.notes, ...findings.flatMap(findingWarnings)]) note(text);
   for (const name of ignored) note(`--${name} has no effect with --replay`);
   const signal = abortOnSignal();
   reraiseSigintOnExit();

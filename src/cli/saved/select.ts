@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { allOptions, FIELD_RULES, FIELDS, optionsWhere, toArgs } from "../../harness/args.ts";
+import { withResume } from "../../harness/fuzz/resume.ts";
 import { makeSearchSpace } from "../../harness/fuzz/space.ts";
 import { type FaultName } from "../../harness/run/faults/kinds.ts";
 import { formatScenario, startsFault } from "../../harness/run/faults/scenario.ts";
@@ -72,6 +73,11 @@ function toRunKey({ spec }: FindingFile): string {
   return formatRun(spec).join("\n");
 }
 
+/** Equal for a scenario and its saved form. */
+function toScenarioKey(spec: RunSpec): string {
+  return formatScenario(withResume(spec, false).scenario);
+}
+
 /** Shrinking can narrow one of these faults to another, as in a partition to one dropped message. */
 const DROPPING_FAULTS: readonly FaultName[] = ["partition", "one-way", "loss"];
 
@@ -115,11 +121,7 @@ export function excludingOption(finding: FindingFile, test: GivenTest): string |
   const hasFaults = spec.faults.length > 0 || spec.scenario.some(startsFault);
   if (spec.workload !== test.spec.workload) return "workload";
   if (values.has("no-faults") && hasFaults) return "no-faults";
-  if (
-    values.has("scenario") &&
-    formatScenario(spec.scenario) !== formatScenario(test.spec.scenario)
-  )
-    return "scenario";
+  if (values.has("scenario") && toScenarioKey(spec) !== toScenarioKey(test.spec)) return "scenario";
   const wanted = toSettings(test.spec);
   const saved = toSettings(spec);
   const original = toSettings(base);

@@ -1,6 +1,7 @@
 /** Parses and validates the command line of `eddy test`. `fuzz` and `play` accept its options too. */
 
 import { allOptions, FIELD_RULES } from "../../harness/args.ts";
+import { scenarioWarnings } from "../../harness/plan/requests.ts";
 import { completeSpec, type NodeSpec, type RunSpec } from "../../harness/spec.ts";
 import { readText } from "../../harness/store/text-file.ts";
 import { findPartitioningSeed, partitionsNetwork } from "../../harness/workloads/seeds.ts";
@@ -105,7 +106,7 @@ function buildCommand(line: CommandLine, defaults: Partial<RunSpec>): TestComman
     testCount,
     choosesSeeds: false,
     output: { ...draft.output, store, flags: flags.map(({ name }) => `--${name}`) },
-    notes,
+    notes: [...notes, ...scenarioWarnings(spec).map((text) => `--scenario: ${text}`)],
   };
 }
 

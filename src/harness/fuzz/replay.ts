@@ -23,6 +23,7 @@ import { isUnchecked } from "./coverage.ts";
 import { Examiner, isSaved, type FailureFilter } from "./examiner.ts";
 import { type Reproduction } from "./reproduce.ts";
 import { couldResume, mayBeDueToResume, RESUMED_TEXT, withResume } from "./resume.ts";
+import { type Undecided } from "./search.ts";
 import { type FuzzOptions } from "./space.ts";
 import { failedAtStartup, mayBeDueToSharedFiles, suspectsIn } from "../triage/suspects.ts";
 
@@ -41,7 +42,7 @@ export interface Judgement {
   /** The finding, explained. */
   readonly conclusion: Conclusion | undefined;
   /** A failure that was neither confirmed nor dismissed. */
-  readonly undecided: Suspect | undefined;
+  readonly undecided: Undecided | undefined;
   /** The number of failures that were cleared, or that did not recur and are not the saved one. */
   readonly dismissedCount: number;
   /** The clock of each run that finished. */
@@ -238,8 +239,8 @@ async function judgeSaved(
   pool: Pool,
   signal: AbortSignal,
 ): Promise<Judgement> {
-  const resuming = withResume(saved.spec);
-  if (resuming === undefined) return judge(saved.spec, pool, signal, saved);
+  const resuming = withResume(saved.spec, true);
+  if (resuming === saved.spec) return judge(saved.spec, pool, signal, saved);
   let mayDiffer = false;
   const onTrial = (trial: Trial): void => {
     mayDiffer ||= couldResume(trial);
@@ -250,7 +251,8 @@ async function judgeSaved(
     isSaved(failure, toFailure(saved.failure)) && !mayBeDueToResume(trial, failure);
   const second = await judge(resuming, pool, signal, { ...saved, counts });
   if (isClean(second)) return first;
-  if (second.conclusion === undefined) return combine(first, second);
+  const undecided = second.undecided && { ...second.undecided, hasResumed: true };
+  if (second.conclusion === undefined) return combine(first, { ...second, undecided });
   const paragraphs = [...second.conclusion.paragraphs, RESUMED_TEXT];
   return { ...second, conclusion: { ...second.conclusion, paragraphs } };
 }

@@ -4,6 +4,7 @@ import { type Shrunk } from "../shrink/shrink.ts";
 import { type ClockKind, type RunSpec } from "../spec.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { type Conclusion } from "./conclude.ts";
+import { withResume } from "./resume.ts";
 import { isSelfEvident } from "../triage/suspects.ts";
 
 /** A run that should fail while a bug is present, and pass once the bug is fixed. */
@@ -45,12 +46,12 @@ export function reproductionOf(conclusion: Conclusion, base: RunSpec): Reproduct
   const title = shrunk === undefined ? conclusion.title : failure.title;
   const reruns = ASSUMED_RERUNS[isReliable === true || status === "slow" ? "reliable" : "rare"];
   const runCount = runCountFor(trial.spec.clock, isSelfEvident(finding, base), reruns);
-  return { spec: trial.spec, base, failure: { ...failure, title }, runCount };
+  return { spec: withResume(trial.spec, false), base, failure: { ...failure, title }, runCount };
 }
 
 export function reproduceShrunk(shrunk: Shrunk, base: RunSpec): Reproduction {
   const { trial, failure, title } = shrunk;
-  const { spec } = trial;
+  const spec = withResume(trial.spec, false);
   const runCount = runCountFor(spec.clock, isSelfEvident(shrunk, base), shrunk);
   return { spec, base, failure: { ...failure, title }, runCount };
 }

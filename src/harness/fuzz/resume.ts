@@ -1,6 +1,7 @@
 /**
  * Up to release 0.7.2, every Kafka `assign` resumed from the committed offsets, and a finding may
- * depend on that. A file does not say which release saved it, so a replay may have to try both.
+ * depend on that. Since 0.7.5, a saved `assign` step says whether it resumes. For any other, a
+ * replay may have to try both.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -13,20 +14,21 @@ import { type Failure } from "../workloads/failure.ts";
 
 export const RESUMED_TEXT: string =
   "The steps passed as written. In this run, the assign steps resumed from the committed offsets, " +
-  "as they did up to eddy 0.7.2. Maelstrom's client starts from 0 instead.";
+  "as they did up to eddy 0.7.2. Maelstrom's client starts from 0 instead. To turn this " +
+  'second run off, add "resume":false to each assign step in the file.';
 
-/** Makes each `assign` step resume, unless it says whether to. Undefined if that changes no step. */
-export function withResume(spec: RunSpec): RunSpec | undefined {
-  if (spec.workload !== "kafka") return undefined;
+/** Sets `resume` in each `assign` step that lacks a valid one. Returns `spec` itself if none does. */
+export function withResume(spec: RunSpec, resume: boolean): RunSpec {
+  if (spec.workload !== "kafka") return spec;
   const scenario = spec.scenario.map((step) =>
     step.action === "ask" &&
     step.body["type"] === "assign" &&
     typeof step.body["resume"] !== "boolean"
-      ? { ...step, body: { ...step.body, resume: true } }
+      ? { ...step, body: { ...step.body, resume } }
       : step,
   );
   const isChanged = scenario.some((step, index) => step !== spec.scenario[index]);
-  return isChanged ? { ...spec, scenario } : undefined;
+  return isChanged ? { ...spec, scenario } : spec;
 }
 
 /** False if no client was told of an offset above 0, so that resuming would give the same run. */

@@ -84,6 +84,8 @@ interface Lead extends Suspect {
 export interface Undecided extends Suspect {
   /** True if it lasted in virtual time, and real time has not confirmed it. */
   readonly isVirtualOnly?: boolean;
+  /** True if a replay showed it only when its `assign` steps were made to resume. */
+  readonly hasResumed?: boolean;
 }
 
 export interface SearchObserver {

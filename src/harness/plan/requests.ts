@@ -55,6 +55,25 @@ export function dependsOnReplies(options: TestOptions): boolean {
   return getWorkload(options.workload).makeGenerator(random, options).nextRequest !== undefined;
 }
 
+/** Returns a warning for each field that the operations of the scenario ignore. */
+export function scenarioWarnings(options: TestOptions): readonly string[] {
+  const workload = getWorkload(options.workload);
+  const { ignoredFields } = workload.requests;
+  if (ignoredFields === undefined) return [];
+  const generator = workload.makeGenerator(new Random(0, "operations"), options);
+  const fields = options.scenario.flatMap((step) => {
+    if (step.action !== "ask") return [];
+    const { node, client, body } = step;
+    const isOperation =
+      workload.invocationFor?.(body) !== undefined ||
+      ((client !== undefined || options.rate === 0) &&
+        generator.invocationFor?.(body, { index: 0, process: 0, node }) !== undefined);
+    // Any other request is sent as it was written.
+    return isOperation ? ignoredFields(body) : [];
+  });
+  return [...new Set(fields)].map((field) => `ignoring ${field}`);
+}
+
 export interface GeneratedRequest {
   readonly body: PacketContent;
   readonly isRead: boolean;

@@ -1,9 +1,13 @@
 /** The replay of a Kafka finding whose `assign` steps may have been meant to resume. */
 
 import { describe, expect, test } from "bun:test";
+import { formatFinding } from "../../../src/cli/saved/format.ts";
 import { replayExitCode } from "../../../src/cli/saved/output.ts";
+import { excludingOption } from "../../../src/cli/saved/select.ts";
+import { parseTestArgs } from "../../../src/cli/spec/parse.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { replayFinding, type SavedFinding } from "../../../src/harness/fuzz/replay.ts";
+import { reproductionOf } from "../../../src/harness/fuzz/reproduce.ts";
 import { type PacketContent } from "../../../src/harness/run/network.ts";
 import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { KafkaClient } from "../../../src/harness/workloads/kafka.ts";
@@ -63,6 +67,34 @@ test("a client resumes only its new keys, and never from below 0", async () => {
   expect(sent[1]?.["offsets"]).toEqual({ kept: 2, listed: 4, negative: 0, missing: 0 });
 });
 
+test("a new finding says whether each assign resumed, and still matches its --scenario", async () => {
+  const saved = findingOf(HANG, restart({ resume: true }));
+  const { conclusion } = await replayFinding(
+    saved,
+    inProcessPool(() => deadlocking),
+    NEVER_ABORTED,
+  );
+  const finding = { ...reproductionOf(conclusion!, saved.base), foundWith: [] };
+  expect(
+    formatFinding(finding)
+      .match(/(?<="resume":)\w+/gu)
+      ?.join(),
+  ).toBe("false,true");
+  const given = { spec: saved.spec, values: new Map([["scenario", [""]]]) };
+  expect(excludingOption(finding, given)).toBeUndefined();
+});
+
+test.each([
+  [assign({ resume: "true" }), ['"resume" in a step of type assign, because it is not a boolean']],
+  [assign({ Resume: true }), ['the unknown field "Resume"']],
+  [ask({ type: "poll", resume: true }), ['the unknown field "resume"']],
+  [assign({ resume: false }), []],
+  [ask({ type: "commit_offsets", offsets: {} }), []],
+])("warns once about each field that is ignored in %s", (step, warnings) => {
+  const command = parseTestArgs([...KAFKA.split(" "), "--scenario", `${step}; ${step}`]);
+  expect(command?.notes).toEqual(warnings.map((text) => expect.stringContaining(text)));
+});
+
 describe.each(["virtual time", "real time", "both"])("with %s, a replay", (mode) => {
   async function replay(
     saved: SavedFinding,
@@ -80,6 +112,7 @@ describe.each(["virtual time", "real time", "both"])("with %s, a replay", (mode)
     const { exitCode, conclusion } = await replay(findingOf(HANG, restart()), () => deadlocking);
     expect([exitCode, conclusion?.isExpected]).toEqual([1, true]);
     expect(conclusion?.paragraphs.at(-1)).toContain("resumed from the committed offsets");
+    expect(conclusion?.paragraphs.at(-1)).toContain('"resume":false');
   });
 
   test("also resumes in the longer run that confirms a silence", async () => {
@@ -108,6 +141,7 @@ describe.each(["virtual time", "real time", "both"])("with %s, a replay", (mode)
       runNumber === 2 ? deadlocking : logNode(),
     );
     expect([exitCode, undecided?.failure.kind]).toEqual([2, "hang"]);
+    expect(undecided?.hasResumed).toBe(true);
   });
 
   test("is unfinished if the second run is interrupted", async () => {
