@@ -24,6 +24,8 @@ export interface Entry {
   readonly index: number;
   readonly text?: string;
   readonly call?: Call | undefined;
+  /** True for a later request of a final operation, if that request has no `call`. */
+  readonly isFinal?: boolean;
   readonly exchanges: Exchange[];
 }
 

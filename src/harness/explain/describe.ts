@@ -88,10 +88,11 @@ function describeMessage(message: Message): string {
   return "in_reply_to" in message.content ? `reply: ${text}` : text;
 }
 
-function describeBody({ type = "message", ...fields }: PacketContent): string {
+function describeBody({ type, ...fields }: PacketContent): string {
   const isKeyRequest = "key" in fields && (type === "read" || type === "write" || type === "cas");
   if (isKeyRequest) return describeKeyRequest({ type, ...fields });
-  return `${show(type)} ${describeFields(fields)}`.trim();
+  const name = type === undefined ? "message (no type)" : show(type);
+  return `${name} ${describeFields(fields)}`.trim();
 }
 
 function withReply(text: string, { request, reply }: Exchange): string {

@@ -77,6 +77,7 @@ function groupExchanges(run: LinkedRun): Entry[] {
   // Within one instant, a message follows the latest invocation, and so any fault before that.
   const turns = new Map(calls.toReversed().map(({ invocation: op }) => [op.timeNs, op.index]));
   const updates = new Map<string, { readonly id: number; readonly identity: string }>();
+  const finalClients = new Set<string>();
   const groups = new Map<string | Exchange, Entry>();
   for (const exchange of exchanges.filter((one) => !isSetup(trial, one))) {
     const { request, reply } = exchange;
@@ -94,7 +95,11 @@ function groupExchanges(run: LinkedRun): Entry[] {
     const isAlone = isClient(src) && (!call?.invocation.isFinal || cited.has(exchange) || hasTwo);
     const key = isAlone ? exchange : `${during} ${call?.type} ${updates.get(dest)?.id} ${identity}`;
     const index = turns.get(timeNs) ?? trial.history.length;
-    groups.getOrInsert(key, { timeNs, index, call, exchanges: [] }).exchanges.push(exchange);
+    if (call?.invocation.isFinal) finalClients.add(src);
+    const isFinal = !call && exchange.isFromClient === true && finalClients.has(src);
+    groups
+      .getOrInsert(key, { timeNs, index, call, isFinal, exchanges: [] })
+      .exchanges.push(exchange);
   }
   return [...groups.values()];
 }
@@ -112,7 +117,7 @@ function isSetup({ outcome }: Trial, { request, reply }: Exchange): boolean {
 }
 
 function toRow({ trial, atFault }: LinkedRun, entry: Entry): TimelineRow {
-  const { timeNs, call, exchanges } = entry;
+  const { timeNs, call, isFinal, exchanges } = entry;
   const atMs = Math.round(timeNs / 1e6);
   const row = { ...EMPTY_ROW, atMs, ...(call && atFault.includes(call) && { isAtFault: true }) };
   const last = exchanges.at(-1)?.request;
@@ -126,7 +131,7 @@ function toRow({ trial, atFault }: LinkedRun, entry: Entry): TimelineRow {
   return {
     ...row,
     node: `${last.src} → ${last.dest}`,
-    text: describeExchanges(trial, exchanges, call) + count + span,
+    text: (isFinal ? "final " : "") + describeExchanges(trial, exchanges, call) + count + span,
     messageIds: exchanges
       .slice(0, MAX_DRAWN_EXCHANGES)
       .flatMap(({ request, reply }) => (reply ? [request.id, reply.id] : request.id)),

@@ -142,12 +142,18 @@ export function describeUnresponsiveNodes(
   unresponsive: readonly UnresponsiveNode[],
 ): string {
   const f = unresponsive[0]?.read.invocation.f ?? "";
+  const silent = unresponsive.filter(endsInTimeouts);
   // If the read has several requests, the node may have answered the first in time.
   if (requests.messageTypes?.[f] !== undefined) {
     const nodes = formatNodes(unresponsive.map(({ node }) => node));
-    return `a final ${nameRequests(requests, f)} timed out on ${nodes}`;
+    const ends = describeFirstFew(
+      silent,
+      describeLastOperation,
+      (rest) => `likewise for ${rest.length} more`,
+      MAX_LISTED_NODES,
+    );
+    return [`a final ${nameRequests(requests, f)} timed out on ${nodes}`, ...ends].join("; ");
   }
-  const silent = unresponsive.filter(endsInTimeouts);
   const others = unresponsive.filter((node) => !endsInTimeouts(node)).map(({ node }) => node);
   const parts: string[] = [];
   if (silent.length > 0) {
@@ -190,6 +196,11 @@ function describeSilence(silent: readonly UnresponsiveNode[]): string {
     MAX_LISTED_NODES,
   );
   return `${pluralize(silent.length, "node")} no longer replied in time (${details.join(", ")})`;
+}
+
+function describeLastOperation(entry: UnresponsiveNode): string {
+  const since = entry.lastReplyMs === undefined ? "" : ` ${formatLastReply(entry)}`;
+  return `${formatNode(entry.node)} completed no operation in time${since}`;
 }
 
 function formatLastReply({ lastReplyMs }: UnresponsiveNode): string {

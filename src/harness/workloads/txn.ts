@@ -119,17 +119,32 @@ function transaction(...steps: readonly unknown[]): PacketContent {
   return { type: "txn", txn: steps };
 }
 
-/** The `[f, key, value]` steps of a request. */
-function microOperations({ txn }: PacketContent): readonly (readonly unknown[])[] {
+/** The `[f, key, value]` steps of a transaction. */
+type Steps = readonly (readonly unknown[])[];
+
+function microOperations({ txn }: PacketContent): Steps {
   return asArray(txn).map(asArray);
 }
 
 function describeTransaction(body: PacketContent, result: unknown): string {
   if (body["type"] !== "txn") return describeRequest(body);
-  const steps = microOperations(result === undefined ? body : { txn: result });
+  const asked = microOperations(body);
+  if (result === undefined) return `txn ${formatSteps(asked, false)}`;
+  const answered = microOperations({ txn: result });
+  const request =
+    echoedPart(asked) === echoedPart(answered) ? "" : `${formatSteps(asked, false)} → `;
+  return `txn ${request}${formatSteps(answered, true)}`;
+}
+
+/** What a reply must repeat: everything but the results of the reads. */
+function echoedPart(steps: Steps): string {
+  return JSON.stringify(steps.map((step) => (step[0] === "r" ? step.slice(0, 2) : step)));
+}
+
+function formatSteps(steps: Steps, hasResults: boolean): string {
   const texts = steps.map(([f, key, value]) => {
     if (f !== "r") return `${f} ${show(key)} ${f === "w" ? "=" : "←"} ${show(value)}`;
-    return result === undefined ? `r ${show(key)}` : `r ${show(key)} → ${show(value)}`;
+    return hasResults ? `r ${show(key)} → ${show(value)}` : `r ${show(key)}`;
   });
-  return `txn [${texts.join(", ")}]`;
+  return `[${texts.join(", ")}]`;
 }

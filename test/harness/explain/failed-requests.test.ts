@@ -131,3 +131,18 @@ describe("a rejected commit", () => {
     expect(await causeOf("lost-write", SKIPPING, { rejects: commitNumber(2), loses })).toBe("");
   });
 });
+
+test("the commits of final polls have one label, whether or not they fail", async () => {
+  const spec = scriptedSpec(KAFKA, send("a", 1), send("a", 2), send("a", 3), ASSIGN, POLL);
+  const trial = await runTrial(spec, logNode({ rejects: commitNumber(3), pageSize: 1 }));
+  const rows = buildTimeline(linkRun(trial, failuresIn(trial)[0]!));
+  const commits = rows.filter(({ text }) => text.includes("commit_offsets"));
+  expect(commits.map(({ text }) => text.startsWith("final "))).toEqual([false, true, true, true]);
+});
+
+test("the summary says when a deadlocked node last completed an operation", async () => {
+  const spec = scriptedSpec(KAFKA, ask({ type: "send", key: "a", msg: 1 }, "1300ms"));
+  const node = logNode({ delayMs: ({ type }) => (type === "send" ? 0 : Infinity) });
+  const { summary } = await runTrial(spec, node);
+  expect(summary.caveats[0]).toEndWith("n0 completed no operation in time after 1.3 s");
+});
