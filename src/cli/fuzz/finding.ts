@@ -141,7 +141,7 @@ export function findingToJson(
     explanation: explain(conclusion, context).join("\n\n"),
     run: finding.runNumber,
     clock: trial.spec.clock,
-    "real-time": realTime ?? null,
+    "real-time": realTime === "seen-early" ? null : (realTime ?? null),
     "original-operation-count": countOperations(finding.trial),
     "operation-count": countOperations(trial),
     "ruled-out-by": conditionsOf(conclusion, context.space.base).map(({ args }) => args),

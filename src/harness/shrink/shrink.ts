@@ -24,7 +24,11 @@ import {
 import { abortAfter, withGrace } from "../triage/deadline.ts";
 import { mildLatency, peakRate, toMild } from "../triage/mild.ts";
 import { withName } from "../triage/naming.ts";
-import { FULL_RECOVERY_SECONDS, withoutShortcut } from "../triage/recovery.ts";
+import {
+  FULL_RECOVERY_SECONDS,
+  QUICK_RECOVERY_SECONDS,
+  withoutShortcut,
+} from "../triage/recovery.ts";
 import { rerunInRealTime, type RealTimeResult, type RerunContext } from "../triage/rerun.ts";
 import { isAboutConvergence, mustOutlastWait, suspectsIn } from "../triage/suspects.ts";
 import { waitLonger } from "../triage/wait.ts";
@@ -73,7 +77,7 @@ export interface Shrunk {
    * real-time replay was completed.
    */
   readonly realTime: RealTimeResult | undefined;
-  /** "dismissed" if a replay would put even the original run's failure down to slowness. */
+  /** "dismissed" if a replay would not count even the original run's failure. */
   readonly status: Finding["status"] | "dismissed";
   /** True if the search tried virtual time first, but found the failure only in real time. */
   readonly needsRealTime: boolean;
@@ -408,6 +412,9 @@ const FALLBACK_TEXTS = {
 
 export const REAL_TIME_TEXTS: Readonly<Record<RealTimeResult, string>> = {
   reproduced: "Found in virtual time, and reproduced in real time.",
+  "seen-early":
+    "Found in virtual time. A real-time run had the same symptom after a recovery period of only " +
+    `${QUICK_RECOVERY_SECONDS} s. The full period was not tried there.`,
   "not-reproduced": "Found in virtual time. The failure did not reproduce in real time.",
 };
 

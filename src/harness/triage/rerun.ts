@@ -90,7 +90,11 @@ export function realTimeCopies(
 }
 
 /** Whether a failure that was seen in virtual time recurred in real time. */
-export type RealTimeResult = "reproduced" | "not-reproduced";
+export type RealTimeResult =
+  | "reproduced"
+  /** Data was missing after a quick recovery period, as it may be with a correct node. */
+  | "seen-early"
+  | "not-reproduced";
 
 /**
  * Undefined if the failure was seen in real time, or if no answer is possible in time. Confirming a
@@ -103,9 +107,9 @@ export async function rerunInRealTime(
 ): Promise<RealTimeResult | undefined> {
   if (trial.spec.clock === "real" || !context.pool.hasRealTime) return undefined;
   if (isConfirmed && dependsOnSpeed(failure)) return "reproduced";
-  // Virtual time has shown that waiting does not bring the value, so a quick failure is enough.
+  // Virtual time has shown that waiting does not bring the value, so real time does not wait again.
   const quick = isConfirmed && failure.kind === "missing" && withQuickRecovery(trial.spec);
-  if (quick && (await tryInRealTime(quick, failure, context)) === "reproduced") return "reproduced";
+  if (quick && (await tryInRealTime(quick, failure, context)) === "reproduced") return "seen-early";
   return tryInRealTime(trial.spec, failure, context);
 }
 

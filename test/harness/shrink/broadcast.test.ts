@@ -162,7 +162,7 @@ describe("checking a failure in real time", () => {
     const buggy = gossip("lost-update");
     const args = `${SMALL} --rate 100`;
     expect(await shrinkInProcess(args, buggy, { realTimeNode: buggy })).toMatchObject({
-      realTime: "reproduced",
+      realTime: "seen-early",
       needsRealTime: false,
     });
     expect(
