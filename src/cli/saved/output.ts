@@ -2,10 +2,13 @@
 
 import { isClean, isVacuous, type Replay } from "../../harness/fuzz/replay.ts";
 import { mayBeRare } from "../../harness/fuzz/reproduce.ts";
-import { pluralize } from "../../harness/history/text.ts";
+import { formatList, pluralize } from "../../harness/history/text.ts";
+import { describeEcho } from "../../harness/run/storm-traffic.ts";
 import { titleOf } from "../../harness/triage/naming.ts";
 import { ExitCode } from "../exit.ts";
 import { findingExitCode } from "../fuzz/finding.ts";
+import { exceptTrivial } from "../fuzz/output.ts";
+import { wrap } from "../text.ts";
 
 export function replayExitCode(replay: Replay): number {
   if (replay.finding !== undefined) return findingExitCode(replay.finding);
@@ -30,17 +33,32 @@ export function describeReplay(replay: Replay): string {
     dismissedCount > 0 && `${pluralize(dismissedCount, "suspected failure")} dismissed`,
   ];
   const line = `Replayed ${saved.path}: ${describeResult(replay)} (${details.filter(Boolean).join("; ")})`;
-  const isWeak = mayBeRare(saved) && replayExitCode(replay) === ExitCode.valid;
-  return isWeak ? `${line}\n${WEAK_EVIDENCE}` : line;
+  const doubt = replayExitCode(replay) === ExitCode.valid ? describeDoubt(replay) : undefined;
+  return doubt === undefined ? line : `${line}\n${doubt}`;
+}
+
+/** Says why a pass is weak evidence, if it is. */
+function describeDoubt({ saved, echo }: Replay): string | undefined {
+  if (saved.failure.type !== "overload" || echo === undefined) {
+    return mayBeRare(saved) ? WEAK_EVIDENCE : undefined;
+  }
+  return wrap(
+    `${describeEcho(echo)}\n    ${echo.body}\n` +
+      "This pass is weak evidence of a fix: on a busy machine, a storm can stay under the budget.",
+  );
 }
 
 function describeResult(replay: Replay): string {
-  const { finding, undecided, wasServed, isComplete } = replay;
+  const { finding, undecided, wasServed, isComplete, types } = replay;
   if (finding !== undefined) return finding.status === "slow" ? titleOf(finding) : "failed";
   if (undecided !== undefined) return `unconfirmed ${undecided.failure.title}`;
   if (!isComplete) return "unfinished";
   if (isVacuous(replay)) return "inconclusive, because no request succeeded";
-  return wasServed ? "passed" : "passed, although no request succeeded";
+  if (!wasServed) return "passed, although no request succeeded";
+  const { unserved, trivial } = types;
+  if (unserved.length === 0) return "passed";
+  const exception = exceptTrivial(unserved.filter((f) => trivial.has(f)));
+  return `passed, although no ${formatList(unserved, "or")} succeeded${exception}`;
 }
 
 export function replayToJson(replay: Replay): object {

@@ -1,5 +1,6 @@
 /** `eddy test --replay`: replays saved findings. */
 
+import { mergeObservations, type Observations } from "../../harness/fuzz/observations.ts";
 import { replayFinding, type Replay } from "../../harness/fuzz/replay.ts";
 import { pluralize } from "../../harness/history/text.ts";
 import { openPool } from "../../harness/pool/pool.ts";
@@ -8,6 +9,7 @@ import { mayBeAboutConvergence } from "../../harness/triage/wait.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding } from "../fuzz/finding.ts";
+import { describeObservations } from "../fuzz/observations.ts";
 import { printUndecided } from "../fuzz/output.ts";
 import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
@@ -71,6 +73,7 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
   const out = command.output.isJson ? stderr : stdout;
   const runCount = values.has("test-count") ? { runCount: command.testCount } : {};
   const reports: Reported[] = [];
+  const observed: Observations[] = [];
   for (const finding of findings) {
     if (signal.aborted) break;
     redraw(`Replaying ${finding.path}`);
@@ -89,7 +92,10 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
       redraw(""),
     );
     reports.push(report(out, replay, finding, command));
+    if (!replay.finding && !replay.undecided) observed.push(replay.observations);
   }
+  const remarks = describeObservations(mergeObservations(observed), command.output.store);
+  if (remarks.length > 0) out.print(`\n${remarks.join("\n\n")}\n`);
   return printSummary(out, path, command, reports, signal.reason);
 }
 

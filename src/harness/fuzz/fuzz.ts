@@ -14,6 +14,7 @@ import {
 } from "./conclude.ts";
 import { type RerunContext } from "../triage/rerun.ts";
 import { type Gap } from "./gaps.ts";
+import { mergeObservations } from "./observations.ts";
 import { replayFinding, type Replay, type SavedFinding } from "./replay.ts";
 import {
   FOLLOW_UP_MS,
@@ -100,7 +101,16 @@ export async function fuzz(
   const searched = search.result();
   const undecided = searched.undecided ?? replays.find((replay) => replay.undecided)?.undecided;
   const gaps = withReplayGap(searched.gaps, replays, replayMs / 1000);
-  const result = { ...searched, undecided, gaps, replays, searchMs: elapsedMs() - replayMs };
+  const stages = [...replays, searched];
+  const observations = mergeObservations(stages.map((stage) => stage.observations));
+  const result = {
+    ...searched,
+    undecided,
+    gaps,
+    observations,
+    replays,
+    searchMs: elapsedMs() - replayMs,
+  };
   const { finding } = result;
   // A saved finding of slowness is reported unless the search has found something worse.
   const replayed = regression ?? replays.find((replay) => replay.conclusion)?.conclusion;

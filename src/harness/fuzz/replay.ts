@@ -3,13 +3,10 @@
  * suit a small run: they reject one in which no cas succeeds, and pass one in which a node hangs.
  */
 
-import { ErrorCode } from "../../node/errors.ts";
 import { type ExplainedRun } from "../explain/explain.ts";
-import { getItems, Keyword } from "../history/edn.ts";
-import { type Operation } from "../history/history.ts";
 import { type Pool, type Trial } from "../pool/pool.ts";
-import { findErrorCode } from "../run/clients.ts";
 import { startsFault } from "../run/faults/scenario.ts";
+import { type StormMessage } from "../run/storm-traffic.ts";
 import { isSameFailure } from "../triage/classify.ts";
 import { type ClockKind, type RunSpec } from "../spec.ts";
 import { withMissingNode } from "../triage/mild.ts";
@@ -21,9 +18,11 @@ import { explainSuspect, withoutShrinking, type Conclusion } from "./conclude.ts
 import { type ConfirmOptions, type Finding, type Suspect } from "../triage/confirm.ts";
 import { isUnchecked } from "./coverage.ts";
 import { Examiner, isSaved, type FailureFilter } from "./examiner.ts";
+import { mergeObservations, observe, type Observations } from "./observations.ts";
 import { type Reproduction } from "./reproduce.ts";
 import { couldResume, mayBeDueToResume, RESUMED_TEXT, withResume } from "./resume.ts";
 import { type Undecided } from "./search.ts";
+import { isServed, ServedTypes } from "./served.ts";
 import { type FuzzOptions } from "./space.ts";
 import { failedAtStartup, mayBeDueToSharedFiles, suspectsIn } from "../triage/suspects.ts";
 
@@ -33,7 +32,7 @@ export interface ReplayOptions extends Partial<Omit<Reproduction, "spec"> & Sear
   /** Selects the failures to examine. By default, all of them count. */
   readonly counts?: FailureFilter;
   /** Receives each run that is examined. */
-  readonly onTrial?: (trial: Trial) => void;
+  readonly onTrial?: ((trial: Trial) => void) | undefined;
 }
 
 export interface Judgement {
@@ -175,13 +174,6 @@ async function gatherEvidence(
   };
 }
 
-/** True for a success, and for an error that is about the data, such as a failed precondition. */
-function isServed({ type, error = null }: Operation): boolean {
-  const [name] = getItems(error) ?? [];
-  const code = name instanceof Keyword ? findErrorCode(name.name) : undefined;
-  return type === "ok" || (typeof code === "number" && code >= ErrorCode.keyDoesNotExist);
-}
-
 function usesRealTime({ clock }: RunSpec, pool: Pool): boolean {
   return clock === "real" ? pool.hasRealTime : pool.clock === "real";
 }
@@ -198,6 +190,10 @@ export interface SavedFinding extends Reproduction {
 export interface Replay extends Judgement {
   readonly saved: SavedFinding;
   readonly conclusion: ReplayConclusion | undefined;
+  readonly observations: Observations;
+  readonly types: ServedTypes;
+  /** The first echo in any run. */
+  readonly echo: StormMessage | undefined;
 }
 
 export interface ReplayConclusion extends Conclusion {
@@ -221,18 +217,26 @@ export async function replayFinding(
 ): Promise<Replay> {
   const isRealTime = usesRealTime(saved.spec, pool);
   const { runCount = Math.max(saved.runCount, isRealTime ? MIN_REAL_TIME_RUNS : 1) } = options;
-  const judgement = await judgeSaved({ ...saved, ...options, runCount }, pool, signal);
+  const types = new ServedTypes();
+  let observations: Observations = {};
+  let echo: StormMessage | undefined;
+  const onTrial = (trial: Trial): void => {
+    types.record(trial);
+    observations = mergeObservations([observations, observe(trial, saved.base)]);
+    echo ??= trial.outcome.storm?.echo;
+  };
+  const judgement = await judgeSaved({ ...saved, ...options, runCount, onTrial }, pool, signal);
   const conclusion = judgement.conclusion && {
     ...judgement.conclusion,
     saved,
     isExpected: isSaved(judgement.conclusion.finding.failure, toFailure(saved.failure)),
   };
-  return { ...judgement, saved, conclusion };
+  return { ...judgement, saved, conclusion, observations, types, echo };
 }
 
 /**
  * If the steps pass as written, judges them again with `resume`. Maelstrom cannot send those polls,
- * so only the saved failure counts there.
+ * so only the saved failure counts there, and `onTrial` does not get those runs.
  */
 async function judgeSaved(
   saved: Reproduction & ReplayOptions,
@@ -243,13 +247,14 @@ async function judgeSaved(
   if (resuming === saved.spec) return judge(saved.spec, pool, signal, saved);
   let mayDiffer = false;
   const onTrial = (trial: Trial): void => {
+    saved.onTrial?.(trial);
     mayDiffer ||= couldResume(trial);
   };
   const first = await judge(saved.spec, pool, signal, { ...saved, onTrial });
   if (!mayDiffer || !isClean(first)) return first;
   const counts: FailureFilter = (trial, failure) =>
     isSaved(failure, toFailure(saved.failure)) && !mayBeDueToResume(trial, failure);
-  const second = await judge(resuming, pool, signal, { ...saved, counts });
+  const second = await judge(resuming, pool, signal, { ...saved, counts, onTrial: undefined });
   if (isClean(second)) return first;
   const undecided = second.undecided && { ...second.undecided, hasResumed: true };
   if (second.conclusion === undefined) return combine(first, { ...second, undecided });

@@ -27,6 +27,7 @@ import { type Basic } from "./basics.ts";
 import { Coverage } from "./coverage.ts";
 import { Dismissals, type Dismissal } from "./dismissals.ts";
 import { findGaps, type Gap } from "./gaps.ts";
+import { mergeObservations, observe, type Observations } from "./observations.ts";
 import { Schedule, type ScheduledRun } from "./schedule.ts";
 import { maxRateOf, type FuzzOptions } from "./space.ts";
 import {
@@ -104,6 +105,7 @@ export interface SearchResult {
   /** The failure to report, if one was found. */
   readonly finding: Finding | undefined;
   readonly undecided: Undecided | undefined;
+  readonly observations: Observations;
   readonly dismissals: readonly Dismissal[];
   /** The basics that the search has not covered. */
   readonly gaps: readonly Gap[];
@@ -150,6 +152,7 @@ export class Search {
   readonly #dismissals = new Dismissals();
   readonly #startedClocks = new Set<ClockKind>();
   readonly #finishedClocks = new Set<ClockKind>();
+  #observations: Observations = {};
   #uncovered: readonly Basic[];
   /** True once the nodes of any run have got through start-up. */
   #hasStarted = false;
@@ -207,6 +210,7 @@ export class Search {
       realTimeRunCount,
       finding: isOccasional ? { ...finding, startup: "sometimes" } : finding,
       undecided: inconclusive ?? pending[0],
+      observations: this.#observations,
       dismissals: this.#dismissals.all,
       gaps: findGaps(this.#options, this.#uncovered, coverage.runCount),
       skipsBaseTest: this.#schedule.basics
@@ -323,6 +327,7 @@ export class Search {
       return;
     }
     this.coverage.record(trial);
+    this.#observations = mergeObservations([this.#observations, observe(trial, space.base)]);
     if (hasStarted) this.#uncovered = this.#uncovered.filter((each) => !each.isCoveredBy(trial));
     this.#enforceBudget();
     if (trial.spec.clock === "real") this.realTimeRunCount++;

@@ -92,12 +92,12 @@ const NUMERIC: Intl.CollatorOptions = { numeric: true };
 /**
  * Describes an exception in one sentence, such as "n0 and n1 logged an exception
  * (node-logs/n0.log): KeyError: 'x'". `logDir` is the directory of the nodes' logs. The default
- * `logDir` is a path relative to the run directory.
+ * `logDir` is a path relative to the run directory, and null means that the run was not stored.
  */
 export function describeException(
   { reason, nodes }: LoggedException,
-  logDir: string = "node-logs",
+  logDir: string | null = "node-logs",
 ): string {
-  const path = `${logDir}/${nodes[0]}.log`;
-  return `${formatList(nodes)} logged an exception (${path}): ${reason}`;
+  const path = logDir === null ? "" : ` (${logDir}/${nodes[0]}.log)`;
+  return `${formatList(nodes)} logged an exception${path}: ${reason}`;
 }

@@ -1,0 +1,30 @@
+/** Presents what a search or a replay saw besides its verdict. */
+
+import { type Observations } from "../../harness/fuzz/observations.ts";
+import { excerpt, pluralize } from "../../harness/history/text.ts";
+import { describeException } from "../../harness/run/logged-exceptions.ts";
+import { formatTestCommand } from "../spec/repeat.ts";
+import { type StoreOptions } from "../spec/settings.ts";
+import { wrap } from "../text.ts";
+
+/** Returns a paragraph for each run that is cited, with the command that repeats it. */
+export function describeObservations(
+  { exception, lateReply, timeouts }: Observations,
+  store: StoreOptions,
+): readonly string[] {
+  const remarks = [
+    exception && { ...exception, text: describeException(exception.logged, null) },
+    lateReply && { ...lateReply, text: `Warning: ${lateReply.message}` },
+    timeouts && { ...timeouts, text: describeTimeouts(timeouts.counts) },
+  ].filter((remark) => remark !== undefined);
+  const byRun = Map.groupBy(remarks, (remark) => formatTestCommand(remark, store));
+  return [...byRun].map(([command, own]) =>
+    [...own.map(({ text }) => wrap(text)), `Repeat: ${command}`].join("\n"),
+  );
+}
+
+function describeTimeouts(counts: ReadonlyMap<string, number>): string {
+  const total = counts.values().reduce((sum, count) => sum + count);
+  const types = excerpt([...counts].map(([type, count]) => `${type} ×${count}`).join(", "));
+  return `${pluralize(total, "request")} timed out in runs with no faults or added latency (${types}).`;
+}

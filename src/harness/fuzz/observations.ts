@@ -1,0 +1,68 @@
+/** What the runs of a search or a replay showed that is not a finding, but that a pass must not hide. */
+
+import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
+import { makeRequestNamer } from "../journal/replies.ts";
+import { type Trial } from "../pool/pool.ts";
+import { extractFaults } from "../run/faults/fault-records.ts";
+import { REQUEST_TIMEOUT_MS } from "../run/load.ts";
+import { type LoggedException } from "../run/logged-exceptions.ts";
+import { type RunSpec } from "../spec.ts";
+import { hasMoreLatency } from "../triage/mild.ts";
+import { getWorkload } from "../workloads/index.ts";
+
+/** Each member has the `spec` of the first run that showed it. */
+export interface Observations {
+  readonly exception?: { readonly spec: RunSpec; readonly logged: LoggedException } | undefined;
+  /** A reply to a client that had left. */
+  readonly lateReply?: { readonly spec: RunSpec; readonly message: string } | undefined;
+  /** The timeouts in runs with no faults or added latency, by type of request. */
+  readonly timeouts?: { readonly spec: RunSpec; readonly counts: Counts } | undefined;
+}
+
+type Counts = ReadonlyMap<string, number>;
+
+export function observe(trial: Trial, base: RunSpec): Observations {
+  const { spec, outcome, history } = trial;
+  const [logged] = outcome.exceptions;
+  // With --faithful, a late reply is a violation that does not end the run.
+  const late = [...outcome.warnings, ...outcome.violations].find(
+    ({ kind }) => kind === "late-answer",
+  );
+  const isCalm = !hasMoreLatency(spec, base) && extractFaults(history).length === 0;
+  const nameRequest = makeRequestNamer(spec.workload, trial);
+  const counts = sumCounts(
+    isCalm ? expiredCalls(trial).map((call) => [nameRequest([call]), 1]) : [],
+  );
+  return {
+    exception: logged && { spec, logged },
+    lateReply: late && { spec, message: late.message },
+    timeouts: counts.size > 0 ? { spec, counts } : undefined,
+  };
+}
+
+export function mergeObservations(all: readonly Observations[]): Observations {
+  const timeouts = all.flatMap((one) => one.timeouts ?? []);
+  const counts = sumCounts(timeouts.flatMap((one) => [...one.counts]));
+  return {
+    exception: all.find(({ exception }) => exception)?.exception,
+    lateReply: all.find(({ lateReply }) => lateReply)?.lateReply,
+    timeouts: timeouts[0] && { spec: timeouts[0].spec, counts },
+  };
+}
+
+/** A run that is stopped also records its pending requests as timeouts. Those are left out. */
+function expiredCalls({ spec, history, outcome }: Trial): readonly Call[] {
+  const calls = pairCalls(history, spec.nodes, spec.concurrency).filter(hasTimedOut);
+  if (outcome.end === "complete") return calls;
+  const timeoutMs = getWorkload(spec.workload).timeoutMs?.(spec.latencyMs) ?? REQUEST_TIMEOUT_MS;
+  return calls.filter(
+    ({ invocation, completion }) =>
+      Math.ceil((completion.timeNs - invocation.timeNs) / 1e6) >= timeoutMs,
+  );
+}
+
+function sumCounts(entries: readonly (readonly [type: string, count: number])[]): Counts {
+  const counts = new Map<string, number>();
+  for (const [type, count] of entries) counts.set(type, (counts.get(type) ?? 0) + count);
+  return counts;
+}
