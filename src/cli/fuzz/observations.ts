@@ -3,6 +3,7 @@
 import { type Observations } from "../../harness/fuzz/observations.ts";
 import { excerpt, pluralize } from "../../harness/history/text.ts";
 import { describeException } from "../../harness/run/logged-exceptions.ts";
+import { type MissingPeer } from "../../harness/triage/missing-peers.ts";
 import { formatTestCommand } from "../spec/repeat.ts";
 import { type StoreOptions } from "../spec/settings.ts";
 import { wrap } from "../text.ts";
@@ -20,6 +21,13 @@ export function describeObservations(
   const byRun = Map.groupBy(remarks, (remark) => formatTestCommand(remark, store));
   return [...byRun].map(([command, own]) =>
     [...own.map(({ text }) => wrap(text)), `Repeat: ${command}`].join("\n"),
+  );
+}
+
+export function describeMissingPeer({ name, cluster }: MissingPeer): string {
+  return wrap(
+    `Some runs were moved to a cluster of at least ${pluralize(cluster.length, "node")}, because ` +
+      `a node sent a message to ${name} in a cluster without it.`,
   );
 }
 

@@ -9,7 +9,7 @@ import { mayBeAboutConvergence } from "../../harness/triage/wait.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding } from "../fuzz/finding.ts";
-import { describeObservations } from "../fuzz/observations.ts";
+import { describeMissingPeer, describeObservations } from "../fuzz/observations.ts";
 import { printUndecided } from "../fuzz/output.ts";
 import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
@@ -73,6 +73,7 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
   const out = command.output.isJson ? stderr : stdout;
   const runCount = values.has("test-count") ? { runCount: command.testCount } : {};
   const reports: Reported[] = [];
+  let hasNamedPeer = false;
   const observed: Observations[] = [];
   for (const finding of findings) {
     if (signal.aborted) break;
@@ -91,6 +92,10 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
     const replay = await replayFinding(finding, pool, signal, { ...runCount, jobs }).finally(() =>
       redraw(""),
     );
+    if (replay.missingPeer !== undefined && !hasNamedPeer) {
+      out.print(describeMissingPeer(replay.missingPeer));
+      hasNamedPeer = true;
+    }
     reports.push(report(out, replay, finding, command));
     if (!replay.finding && !replay.undecided) observed.push(replay.observations);
   }

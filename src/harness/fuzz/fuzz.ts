@@ -108,6 +108,7 @@ export async function fuzz(
     undecided,
     gaps,
     observations,
+    missingPeer: stages.findLast((stage) => stage.missingPeer)?.missingPeer,
     replays,
     searchMs: elapsedMs() - replayMs,
   };

@@ -9,7 +9,7 @@ import { startsFault } from "../run/faults/scenario.ts";
 import { type StormMessage } from "../run/storm-traffic.ts";
 import { isSameFailure } from "../triage/classify.ts";
 import { type ClockKind, type RunSpec } from "../spec.ts";
-import { withMissingNode } from "../triage/mild.ts";
+import { ClusterFloor, type MissingPeer } from "../triage/missing-peers.ts";
 import { canOverlap, realTimeSeeds, type RerunContext, type WaitResult } from "../triage/rerun.ts";
 import { mayNeedWait, mayRecover, waitInCopies } from "../triage/wait.ts";
 import { seedsFrom } from "../plan/plan.ts";
@@ -31,6 +31,7 @@ type SearchOptions = Pick<FuzzOptions, "jobs" | "skipsStartupFailures">;
 export interface ReplayOptions extends Partial<Omit<Reproduction, "spec"> & SearchOptions> {
   /** Selects the failures to examine. By default, all of them count. */
   readonly counts?: FailureFilter;
+  readonly floor?: ClusterFloor;
   /** Receives each run that is examined. */
   readonly onTrial?: ((trial: Trial) => void) | undefined;
 }
@@ -85,13 +86,15 @@ function combine(earlier: Judgement, later: Judgement): Judgement {
 }
 
 async function judgeRuns(
-  spec: RunSpec,
+  planned: RunSpec,
   pool: Pool,
   signal: AbortSignal,
   options: ReplayOptions,
   isExclusive: boolean,
 ): Promise<Judgement> {
-  const { base = spec, runCount = 1, jobs, skipsStartupFailures } = options;
+  const { base = planned, runCount = 1, jobs, skipsStartupFailures } = options;
+  const { floor = new ClusterFloor(base) } = options;
+  const spec = floor.fit(planned);
   const expected = options.failure && toFailure(options.failure);
   const isRealTime = usesRealTime(spec, pool);
   const over = new AbortController();
@@ -119,7 +122,7 @@ async function judgeRuns(
     for (const run of runs) {
       const trial = await run;
       if (trial === undefined) break;
-      larger = withMissingNode(trial, base);
+      larger = floor.learnFrom(trial) ? floor.fit(spec) : undefined;
       if (larger !== undefined) break;
       if (skipsStartupFailures === true && failedAtStartup(trial)) continue;
       const runNumber = clocks.push(trial.spec.clock);
@@ -191,6 +194,8 @@ export interface Replay extends Judgement {
   readonly saved: SavedFinding;
   readonly conclusion: ReplayConclusion | undefined;
   readonly observations: Observations;
+  /** Set if runs were moved to a larger cluster. */
+  readonly missingPeer: MissingPeer | undefined;
   readonly types: ServedTypes;
   /** The first echo in any run. */
   readonly echo: StormMessage | undefined;
@@ -217,6 +222,7 @@ export async function replayFinding(
 ): Promise<Replay> {
   const isRealTime = usesRealTime(saved.spec, pool);
   const { runCount = Math.max(saved.runCount, isRealTime ? MIN_REAL_TIME_RUNS : 1) } = options;
+  const floor = new ClusterFloor(saved.base);
   const types = new ServedTypes();
   let observations: Observations = {};
   let echo: StormMessage | undefined;
@@ -225,13 +231,17 @@ export async function replayFinding(
     observations = mergeObservations([observations, observe(trial, saved.base)]);
     echo ??= trial.outcome.storm?.echo;
   };
-  const judgement = await judgeSaved({ ...saved, ...options, runCount, onTrial }, pool, signal);
+  const judgement = await judgeSaved(
+    { ...saved, ...options, runCount, floor, onTrial },
+    pool,
+    signal,
+  );
   const conclusion = judgement.conclusion && {
     ...judgement.conclusion,
     saved,
     isExpected: isSaved(judgement.conclusion.finding.failure, toFailure(saved.failure)),
   };
-  return { ...judgement, saved, conclusion, observations, types, echo };
+  return { ...judgement, saved, conclusion, observations, types, echo, missingPeer: floor.peer };
 }
 
 /**

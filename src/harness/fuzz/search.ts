@@ -19,7 +19,7 @@ import {
   type Finding,
   type Suspect,
 } from "../triage/confirm.ts";
-import { withMissingNode } from "../triage/mild.ts";
+import { ClusterFloor, type MissingPeer } from "../triage/missing-peers.ts";
 import { isSlowConvergence } from "../triage/naming.ts";
 import { canOverlap, type RerunContext } from "../triage/rerun.ts";
 import { withLongRecovery } from "../triage/recovery.ts";
@@ -106,6 +106,8 @@ export interface SearchResult {
   readonly finding: Finding | undefined;
   readonly undecided: Undecided | undefined;
   readonly observations: Observations;
+  /** Set if runs were moved to a larger cluster. */
+  readonly missingPeer: MissingPeer | undefined;
   readonly dismissals: readonly Dismissal[];
   /** The basics that the search has not covered. */
   readonly gaps: readonly Gap[];
@@ -130,6 +132,7 @@ export class Search {
   readonly #observer: SearchObserver;
   readonly #deadlineMs: number;
   readonly #schedule: Schedule;
+  readonly #floor: ClusterFloor;
   /** Aborted when the time budget is spent. It stops generated runs, but not confirmation. */
   readonly #budget = new AbortController();
   /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
@@ -170,6 +173,7 @@ export class Search {
     this.#observer = observer;
     this.#deadlineMs = performance.now() + options.seconds * 1000;
     this.#schedule = new Schedule(options.space, pool.hasRealTime);
+    this.#floor = new ClusterFloor(options.space.base);
     this.#uncovered = [...this.#schedule.basics].flatMap(([index, basic]) =>
       index < options.maxRuns ? basic : [],
     );
@@ -211,6 +215,7 @@ export class Search {
       finding: isOccasional ? { ...finding, startup: "sometimes" } : finding,
       undecided: inconclusive ?? pending[0],
       observations: this.#observations,
+      missingPeer: this.#floor.peer,
       dismissals: this.#dismissals.all,
       gaps: findGaps(this.#options, this.#uncovered, coverage.runCount),
       skipsBaseTest: this.#schedule.basics
@@ -308,13 +313,9 @@ export class Search {
     const options = { isRealTime: isSideRun, isThorough: basic?.name === "base-test", onStart };
     const { space } = this.#options;
     let trial: Trial | undefined;
-    for (
-      let next: RunSpec | undefined = spec;
-      next;
-      next = trial && withMissingNode(trial, space.base)
-    ) {
-      trial = await this.#pool.run(next, signal, options);
-    }
+    do {
+      trial = await this.#pool.run(this.#floor.fit(spec), signal, options);
+    } while (trial !== undefined && this.#floor.learnFrom(trial));
     if (isSideRun) this.#sideRunCount--;
     this.#schedule.finish(index, trial);
     if (trial === undefined) return;

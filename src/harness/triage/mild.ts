@@ -128,18 +128,8 @@ export function toMild(plan: Plan, base: TestOptions): Plan {
   return withOptions({ ...plan, operations }, mildLatency(plan.options, base));
 }
 
-/**
- * If a node wrote to a peer that only the base test has, returns the same run on enough of that
- * test's nodes to include the peer.
- */
-export function withMissingNode({ spec, outcome }: Trial, base: TestOptions): RunSpec | undefined {
-  const index = Math.max(...outcome.violations.map(({ dest = "" }) => base.nodes.indexOf(dest)));
-  if (index < 0) return undefined;
-  return onNodes(spec, base.nodes.slice(0, Math.max(index + 1, spec.nodes.length)));
-}
-
 /** Moves a run to a cluster that is at least as large. Each node keeps its position and clients. */
-function onNodes(run: RunSpec, nodes: readonly string[]): RunSpec {
+export function onNodes(run: RunSpec, nodes: readonly string[]): RunSpec {
   const rename = (name: string): string => nodes[run.nodes.indexOf(name)] ?? name;
   const scenario = run.scenario.flatMap((step): Scenario =>
     "node" in step

@@ -12,7 +12,8 @@ import { getWorkload } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { isAbout, tellingCalls } from "./hangs.ts";
 import { findUnanswered } from "./lost.ts";
-import { isMild, withMissingNode } from "./mild.ts";
+import { isMild } from "./mild.ts";
+import { findMissingPeer } from "./missing-peers.ts";
 import { FULL_RECOVERY_SECONDS } from "./recovery.ts";
 import { describeStormCause } from "./storms.ts";
 
@@ -28,7 +29,7 @@ export function suspectsIn(
   failures: readonly Failure[] = failuresIn(trial),
 ): readonly Failure[] {
   const { outcome, spec } = trial;
-  if (failures.length === 0 || withMissingNode(trial, base) !== undefined) return [];
+  if (failures.length === 0 || findMissingPeer(trial, base) !== undefined) return [];
   const calls = pairCalls(outcome.history, spec.nodes, spec.concurrency);
   const timeouts = failures.some(isTimeout) ? findTimeouts(trial) : [];
   const isDueToSlowness = (failure: Failure): boolean => {
