@@ -384,12 +384,12 @@ export class Node {
       `Cannot handle ${excerpt(message.line)}: ${formatThrown(error)}`,
     );
     if (message.answered) return;
-    if (elapsedMs >= LATE_FAILURE_MS && canExpire(message)) {
+    const code = error instanceof RpcError ? error.code : ErrorCode.crash;
+    if (elapsedMs >= LATE_FAILURE_MS && canExpire(message) && !isLinKvResult(message.body, code)) {
       const cause = `its handler failed after ${Math.round(elapsedMs)} ms`;
       if (this.#claimReply(message)) this.#logWithheld(message, cause);
       return;
     }
-    const code = error instanceof RpcError ? error.code : ErrorCode.crash;
     this.reply(message, { type: "error", code, text: getErrorMessage(error) });
   }
 
@@ -479,6 +479,15 @@ export class Node {
  */
 function canExpire({ src, body }: Message): boolean {
   return isClient(src) && body.type !== "init";
+}
+
+/**
+ * True for an error that is an ordinary result in the lin-kv workload. It is never withheld: that
+ * workload's clients wait longer under high latency, and do not leave after a timeout.
+ */
+function isLinKvResult({ type, key }: Body, code: number): boolean {
+  const isResult = code === ErrorCode.keyDoesNotExist || code === ErrorCode.preconditionFailed;
+  return isResult && key !== undefined && (type === "read" || type === "cas");
 }
 
 /** True for a function that is declared `async`. Any other may still return a promise. */

@@ -425,3 +425,19 @@ test("a client still gets a timely error, and a handler's own late reply", () =>
   });
   expect([timely.types, own.types]).toEqual([["error"], ["error"]]);
 });
+
+test.each([
+  [{ type: "cas", key: 1 }, ErrorCode.preconditionFailed, 1],
+  [{ type: "cas", key: 1 }, ErrorCode.timeout, 0],
+  [{ type: "read" }, ErrorCode.keyDoesNotExist, 0],
+  [{ type: "send", key: "a" }, ErrorCode.preconditionFailed, 0],
+])("a late error is sent only if it is a lin-kv result: %j, %d", (body, code, replyCount) => {
+  const { host, node } = startNode();
+  node.on(body.type, async () => {
+    host.nowMs += 6000;
+    throw new RpcError(code, "");
+  });
+  node.receive(line("c1", { ...body, msg_id: 7 }));
+  host.pass(0, node);
+  expect(host.take()).toHaveLength(replyCount);
+});

@@ -246,13 +246,14 @@ export class DataFile implements Disk {
 
   #corruptionError(reason: string): Error {
     const { path } = this.#options;
+    const journalPath = this.#journalPath ?? `${path}-journal`;
     const state =
       this.#journalPath === undefined
         ? "The file was not modified. "
-        : `SQLite may have applied the leftover ${this.#journalPath} to it. `;
+        : `SQLite may have applied the leftover ${journalPath} to it. `;
     return new Error(
       `${path} is corrupt or is not an eddy data file: ${reason}. ${this.#isAccepted ? "" : state}` +
-        `Restore an intact copy and delete any ${path}-journal, or remove the file to start ` +
+        `Restore an intact copy and delete any ${journalPath}, or remove the file to start ` +
         "without its values",
     );
   }
