@@ -4,7 +4,7 @@
  */
 
 import { type Call } from "../history/calls.ts";
-import { EdnMap, fromJson, getItems, type Edn } from "../history/edn.ts";
+import { EdnMap, Float, fromJson, getItems, type Edn } from "../history/edn.ts";
 import { excerpt } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
 import { WorkloadError } from "./user-code.ts";
@@ -33,21 +33,32 @@ export class LargeIntegers {
   }
 }
 
-/** Throws if the replies have two integers that the file cannot tell apart. */
-export function rejectCollisions(calls: readonly Call[]): void {
-  const seen = new Map<number, bigint>();
-  const visit = (value: Edn): void => {
-    if (value instanceof EdnMap) return value.entries.forEach(visit);
-    if (typeof value !== "bigint") return getItems(value)?.forEach(visit);
-    const other = seen.getOrInsert(Number(value), value);
-    if (other === value) return;
+/**
+ * Returns a sentence to add to a failure, or "" if no reply was rounded. Throws if a request repeats
+ * one of two integers that the file cannot tell apart, because the failure then proves nothing.
+ */
+export function checkRounding(calls: readonly Call[]): string {
+  const replies = calls.filter(({ type }) => type === "ok");
+  const received = new Set(replies.flatMap(({ completion }) => findLarge(completion.value)));
+  const sent = new Set(calls.flatMap(({ invocation }) => findLarge(invocation.value)).map(Number));
+  for (const [double, [one, other]] of Map.groupBy(received, Number)) {
+    if (other === undefined || !sent.has(double)) continue;
     throw new WorkloadError(
-      `the workload rejected a run whose replies include ${excerpt(`${other} and ${value}`)}. ` +
-        "It sees those as the same number, so the nodes may be correct. Have them send integers " +
-        "above 2^53 as strings",
+      `the workload rejected a run whose replies include ${excerpt(`${one} and ${other}`)}. ` +
+        "It sees those as one number, which a request repeats, so the nodes may be correct. " +
+        "Have them send integers above 2^53 as strings",
     );
-  };
-  for (const { type, completion } of calls) if (type === "ok") visit(completion.value);
+  }
+  const rounded = received.values().find((integer) => `${integer}` !== `${Number(integer)}`);
+  if (rounded === undefined) return "";
+  return `The workload sees integers above 2^53 rounded, such as ${excerpt(`${rounded}`)} as ${Number(rounded)}.`;
+}
+
+/** A request's number is a float in the history from 2^63 up. */
+function findLarge(value: Edn): readonly bigint[] {
+  if (typeof value === "bigint") return [value];
+  if (value instanceof Float) return Number.isInteger(value.value) ? [BigInt(value.value)] : [];
+  return (value instanceof EdnMap ? value.entries : (getItems(value) ?? [])).flatMap(findLarge);
 }
 
 function mapScalars(object: object, map: (scalar: unknown) => unknown): PacketContent {

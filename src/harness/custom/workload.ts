@@ -11,7 +11,7 @@ import { type Workload } from "../workloads/workload.ts";
 import { checkAgainstModel, keyOf, type PartialVerdict } from "./check-model.ts";
 import { type Definition } from "./definition.ts";
 import { makeGenerator } from "./generator.ts";
-import { rejectCollisions } from "./large-integers.ts";
+import { checkRounding } from "./large-integers.ts";
 import {
   bodyOf,
   describeCall,
@@ -72,8 +72,12 @@ function checkHistory(checkers: readonly Checker[], input: WorkloadInput): Workl
     ({ type, completion }) => type === "ok" && bodyOf(completion).type !== "error",
   );
   const validity = mergeValidity([...parts.map((part) => part.validity), hasSuccess || "unknown"]);
-  if (validity === false) rejectCollisions(calls);
-  const reasons = parts.flatMap((part) => part.reasons);
+  const rounding = validity === false ? checkRounding(calls) : "";
+  const reasons = parts
+    .flatMap((part) => part.reasons)
+    .map((reason) =>
+      rounding ? { ...reason, text: `${reason.text.replace(/\.$/u, "")}. ${rounding}` } : reason,
+    );
   const unknowns = parts.flatMap((part) => part.unknownText ?? []);
   const anomalies = reasons.map(({ anomalyType = FAILED_CHECK, text, calls = [] }) =>
     ednMap({ type: Keyword.of(anomalyType), message: text, ops: calls.map(completionToEdn) }),

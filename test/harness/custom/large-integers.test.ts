@@ -4,7 +4,7 @@ import fencing from "../../../src/examples/fencing-workload.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { toScenario } from "../../../src/harness/plan/plan.ts";
 import { planFromHistory } from "../../../src/harness/plan/recorded-plan.ts";
-import { register, run } from "./runs.ts";
+import { register, run, serve } from "./runs.ts";
 
 const { name: _, ...definition } = fencing;
 const workload = register(definition);
@@ -47,4 +47,14 @@ test("a node is not blamed for tokens that the workload cannot tell apart", asyn
   await expect(run(workload, lock(1n))).rejects.toThrow(
     "1152921504606846978 and 1152921504606846979",
   );
+});
+
+test("large integers that no request repeats do not hide a bug", async () => {
+  let trace = 2n ** 60n;
+  const lenient = serve(["acquire", "read", "release"], () => ({ type }) => {
+    return { type: `${type}_ok`, token: 1, trace: JSON.rawJSON(`${++trace}`) };
+  });
+  const { summary } = await run(workload, lenient);
+  expect(summary.validity).toBe(false);
+  expect(summary.reasons[0]?.text).toEndWith("1152921504606846977 as 1152921504606847000.");
 });
