@@ -11,16 +11,16 @@ export interface MissingPeer {
   readonly cluster: readonly string[];
 }
 
+/**
+ * A run stops at its first missing peer, so a long list would take a run for each. A floor of at
+ * least MIN_MULTIPLIED_SIZE therefore grows by this factor. A smaller one grows only as needed.
+ */
+const GROWTH_FACTOR = 3;
+const MIN_MULTIPLIED_SIZE = 3;
+
 /** Finds a peer that a node wrote to, and that only the base test has. */
-export function findMissingPeer(
-  { outcome }: Trial,
-  { nodes }: TestOptions,
-): MissingPeer | undefined {
-  const index = Math.max(...outcome.violations.map(({ dest = "" }) => nodes.indexOf(dest)));
-  const name = nodes[index];
-  if (name === undefined) return undefined;
-  // A run stops at its first missing peer, so round up to a power of two to take few steps.
-  return { name, cluster: nodes.slice(0, 2 ** Math.ceil(Math.log2(index + 1))) };
+export function findMissingPeer({ outcome }: Trial, { nodes }: TestOptions): string | undefined {
+  return nodes.findLast((name) => outcome.violations.some(({ dest }) => dest === name));
 }
 
 /** Remembers the smallest cluster that is worth trying in one search or replay. */
@@ -35,9 +35,13 @@ export class ClusterFloor {
 
   /** Returns true if the trial lacked a peer, and so has to be repeated with `fit`. */
   learnFrom(trial: Trial): boolean {
-    const peer = findMissingPeer(trial, this.#base);
-    if (peer === undefined) return false;
-    if (!this.peer?.cluster.includes(peer.name)) this.peer = peer;
+    const name = findMissingPeer(trial, this.#base);
+    if (name === undefined) return false;
+    const { nodes } = this.#base;
+    const size = this.peer?.cluster.length ?? 0;
+    const needed = nodes.indexOf(name) + 1;
+    const grown = Math.max(needed, size < MIN_MULTIPLIED_SIZE ? 0 : GROWTH_FACTOR * size);
+    if (needed > size) this.peer = { name, cluster: nodes.slice(0, grown) };
     return true;
   }
 

@@ -55,7 +55,8 @@ test("a message to a node that the base test lacks is still a violation", async 
 
 test.each([
   [2, [1, 2]],
-  [25, [1, 2, 4, 8, 16, 25]],
+  [3, [1, 2, 3]],
+  [25, [1, 2, 3, 9, 25]],
 ])("a replay with %d built-in peers tries the sizes %j", async (peerCount, expected) => {
   const { pool, sizes } = poolWith(peerCount);
   const spec = scriptedSpec("--node-count 1", "0s broadcast 0 at n0");
