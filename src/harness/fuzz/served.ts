@@ -19,12 +19,13 @@ export class ServedTypes {
   }
 
   record({ history, spec }: Trial): void {
-    const { sendsNoRequest, isTrivialRead } = getWorkload(spec.workload);
+    const { sendsNoRequest, isTrivialRead, hasResultErrors } = getWorkload(spec.workload);
     for (const call of pairCalls(history, spec.nodes, spec.concurrency)) {
       const { f } = call.invocation;
       if (sendsNoRequest?.(call.invocation)) continue;
+      const hasResult = hasResultErrors ? isServed(call.completion) : call.type === "ok";
       if (isTrivialRead?.(call)) this.trivial.add(f);
-      else (isServed(call.completion) ? this.#served : this.#failed).add(f);
+      else (hasResult ? this.#served : this.#failed).add(f);
     }
   }
 }

@@ -91,6 +91,7 @@ export const LIN_KV: Workload = {
   workersPerNode: WORKERS_PER_NODE,
   reusesClients: true,
   mayElectLeader: true,
+  hasResultErrors: true,
   timeoutMs: (latencyMs) => Math.max(MIN_TIMEOUT_MS, LATENCIES_PER_TIMEOUT * latencyMs),
   makeGenerator,
   invocationFor({ type, key = null, value = null, from = null, to = null }) {

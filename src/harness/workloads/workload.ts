@@ -55,6 +55,8 @@ export interface Workload extends RunnableWorkload {
   readonly counts?: { readonly f: string; readonly key: string; readonly readKey: string };
   /** True if correct nodes may leave requests unanswered while they elect a leader. */
   readonly mayElectLeader?: boolean;
+  /** True if an error about the data, such as a failed precondition, is an ordinary result. */
+  readonly hasResultErrors?: boolean;
   /** True if the `keyCount` and `maxWritesPerKey` options apply. */
   readonly hasKeyPool?: boolean;
   /** True if the `maxTxnLength` and `consistencyModels` options apply. */

@@ -81,9 +81,9 @@ describe.each(["virtual time", "real time", "both"])("with %s,", (mode) => {
     expect(observations.timeouts?.counts.get("echo")).toBe(count);
   });
 
-  test("a replay names a type of operation that never succeeded", async () => {
+  test.each([11, 22])("a replay names an operation that always got error %d", async (errorCode) => {
     const spec = scriptedSpec("-w kafka --node-count 1", send("a", 1));
-    const refusing = logNode({ rejects: ({ type }) => type === "commit_offsets" });
+    const refusing = logNode({ errorCode, rejects: ({ type }) => type === "commit_offsets" });
     expect((await pass(spec, refusing)).text).toContain(
       "passed, although no poll succeeded, except",
     );

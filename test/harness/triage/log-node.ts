@@ -22,6 +22,7 @@ export interface LogQuirks {
   loses?(key: string, offset: number): boolean;
   /** True if the reply is an error instead. */
   rejects?(turn: Turn): boolean;
+  readonly errorCode?: number;
   /** True if the reply has an extra key. */
   garbles?(turn: Turn): boolean;
   /** The most messages of one key that a poll returns. */
@@ -30,12 +31,11 @@ export interface LogQuirks {
 
 type Offsets = Readonly<Record<string, number>>;
 
-const REJECTION = { type: "error", code: ErrorCode.temporarilyUnavailable };
-
 export function logNode({
   delayMs,
   loses,
   rejects,
+  errorCode = ErrorCode.temporarilyUnavailable,
   garbles,
   pageSize,
 }: LogQuirks = {}): NodeFactory {
@@ -71,7 +71,9 @@ export function logNode({
         const turn = { node: node.id, type, count: ++count, polled, offset };
         const waitMs = delayMs?.(turn) ?? 0;
         if (garbles?.(turn)) result["extra"] = 1;
-        const body = rejects?.(turn) ? REJECTION : { type: `${type}_ok`, ...result };
+        const body = rejects?.(turn)
+          ? { type: "error", code: errorCode }
+          : { type: `${type}_ok`, ...result };
         const reply = (): void => node.reply(request, body);
         if (waitMs === 0) reply();
         else if (waitMs < Infinity) node.after(waitMs, reply);
