@@ -27,6 +27,7 @@ export const NODES: Readonly<Record<string, NodeArgs>> = {
   "0.7.1/findings/lost-request.txt": script("nodes/ids-dropped-request.ts"),
   "0.7.2/findings/inconsistent-offsets.txt": script("nodes/log-renumbered-poll.ts"),
   "0.7.2/findings/slow-final-read.txt": script("nodes/log-slow-poll.ts"),
+  "0.7.5/findings/inconsistent-offsets-41a923.txt": script("nodes/log-renumbered-poll.ts"),
 };
 
 function script(path: string, ...args: readonly string[]): NodeArgs {
