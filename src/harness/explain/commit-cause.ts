@@ -99,7 +99,9 @@ function findPages(
     const starts = poll && payloadOf(poll.request)["offsets"];
     const lists = poll?.reply && payloadOf(poll.reply)["msgs"];
     if (poll === undefined || !isObject(starts) || !isObject(lists)) return [];
-    const asked = Object.entries(starts).filter(([key]) => keys.has(key));
+    const asked = Object.entries(starts).filter(
+      ([key, start]) => keys.has(key) && INTEGER.includes(start),
+    );
     return asked.map(([key, start]): Page => {
       const pairs = asArray(lists[key]).map(asArray);
       const offsets = new Map(

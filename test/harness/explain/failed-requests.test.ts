@@ -146,3 +146,10 @@ test("the summary says when a deadlocked node last completed an operation", asyn
   const { summary } = await runTrial(spec, node);
   expect(summary.caveats[0]).toEndWith("n0 completed no operation in time after 1.3 s");
 });
+
+test("a scripted poll from an offset that is not an integer does not break an explanation", async () => {
+  const polls = ["0", 0].map((a) => ask({ type: "poll", offsets: { a } }, "1s"));
+  const steps = polls.map((step) => step.replace(" as a", ""));
+  const spec = scriptedSpec(KAFKA, send("a", 1), send("a", 2), ...steps);
+  expect(await causeOf("lost-write", spec, { loses: (_, offset) => offset === 0 })).toBe("");
+});
