@@ -49,7 +49,7 @@ export function checkRounding(calls: readonly Call[]): string {
         "Have them send integers above 2^53 as strings",
     );
   }
-  const rounded = received.values().find((integer) => `${integer}` !== `${Number(integer)}`);
+  const rounded = received.values().find((integer) => integer !== BigInt(Number(integer)));
   if (rounded === undefined) return "";
   return `The workload sees integers above 2^53 rounded, such as ${excerpt(`${rounded}`)} as ${Number(rounded)}.`;
 }

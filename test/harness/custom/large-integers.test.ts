@@ -58,3 +58,12 @@ test("large integers that no request repeats do not hide a bug", async () => {
   expect(summary.validity).toBe(false);
   expect(summary.reasons[0]?.text).toEndWith("1152921504606846977 as 1152921504606847000.");
 });
+
+test("a large float is not said to be a rounded integer", async () => {
+  const lenient = serve(["acquire", "read", "release"], () => ({ type }) => {
+    return { type: `${type}_ok`, token: 1, weight: 1e30 };
+  });
+  const { summary } = await run(workload, lenient);
+  expect(summary.validity).toBe(false);
+  expect(summary.reasons[0]?.text).not.toContain("rounded");
+});
