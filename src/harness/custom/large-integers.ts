@@ -1,13 +1,12 @@
 /**
  * A workload file sees every number as a double, but a node may choose integers beyond 2^53, such
- * as nanosecond timestamps. The node must not be blamed for the rounding.
+ * as nanosecond timestamps. Requests repeat them exactly, and a failure mentions the rounding.
  */
 
 import { type Call } from "../history/calls.ts";
 import { EdnMap, Float, fromJson, getItems, type Edn } from "../history/edn.ts";
 import { excerpt } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
-import { WorkloadError } from "./user-code.ts";
 
 /** Remembers the large integers in one run's replies, so that requests can repeat them exactly. */
 export class LargeIntegers {
@@ -34,24 +33,31 @@ export class LargeIntegers {
 }
 
 /**
- * Returns a sentence to add to a failure, or "" if no reply was rounded. Throws if a request repeats
- * one of two integers that the file cannot tell apart, because the failure then proves nothing.
+ * Returns a caveat to add to a failure, or "" if no reply was rounded. The verdict stands, because
+ * eddy cannot tell whether the failure depends on those integers.
  */
-export function checkRounding(calls: readonly Call[]): string {
+export function describeRounding(calls: readonly Call[]): string {
   const replies = calls.filter(({ type }) => type === "ok");
   const received = new Set(replies.flatMap(({ completion }) => findLarge(completion.value)));
   const sent = new Set(calls.flatMap(({ invocation }) => findLarge(invocation.value)).map(Number));
   for (const [double, [one, other]] of Map.groupBy(received, Number)) {
     if (other === undefined || !sent.has(double)) continue;
-    throw new WorkloadError(
-      `the workload rejected a run whose replies include ${excerpt(`${one} and ${other}`)}. ` +
-        "It sees those as one number, which a request repeats, so the nodes may be correct. " +
-        "Have them send integers above 2^53 as strings",
+    return (
+      `The workload sees ${excerpt(`${one} and ${other}`)} as one number, which a request repeats. ` +
+      "That alone can fail a correct node, so send integers above 2^53 as strings."
     );
   }
-  const rounded = received.values().find((integer) => integer !== BigInt(Number(integer)));
+  const rounded = received.values().find(isVisiblyRounded);
   if (rounded === undefined) return "";
   return `The workload sees integers above 2^53 rounded, such as ${excerpt(`${rounded}`)} as ${Number(rounded)}.`;
+}
+
+/** A double prints as its shortest digits, which may spell the integer that was rounded to it. */
+function isVisiblyRounded(integer: bigint): boolean {
+  const double = Number(integer);
+  return (
+    integer !== BigInt(double) && `${integer}` !== double.toLocaleString("en").replaceAll(",", "")
+  );
 }
 
 /** A request's number is a float in the history from 2^63 up. */

@@ -11,7 +11,7 @@ import { type Workload } from "../workloads/workload.ts";
 import { checkAgainstModel, keyOf, type PartialVerdict } from "./check-model.ts";
 import { type Definition } from "./definition.ts";
 import { makeGenerator } from "./generator.ts";
-import { checkRounding } from "./large-integers.ts";
+import { describeRounding } from "./large-integers.ts";
 import {
   bodyOf,
   describeCall,
@@ -72,7 +72,7 @@ function checkHistory(checkers: readonly Checker[], input: WorkloadInput): Workl
     ({ type, completion }) => type === "ok" && bodyOf(completion).type !== "error",
   );
   const validity = mergeValidity([...parts.map((part) => part.validity), hasSuccess || "unknown"]);
-  const rounding = validity === false ? checkRounding(calls) : "";
+  const rounding = validity === false ? describeRounding(calls) : "";
   const reasons = parts
     .flatMap((part) => part.reasons)
     .map((reason) =>

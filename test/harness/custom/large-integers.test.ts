@@ -43,10 +43,25 @@ test.each([0n, -1001n])("large tokens that change by %p are still invalid", asyn
   expect((await run(workload, lock(step))).summary.validity).toBe(false);
 });
 
-test("a node is not blamed for tokens that the workload cannot tell apart", async () => {
-  await expect(run(workload, lock(1n))).rejects.toThrow(
-    "1152921504606846978 and 1152921504606846979",
-  );
+const ALIKE = /1152921504606846978 and 1152921504606846979 as one number.* as strings\.$/u;
+
+test("a correct node whose tokens the workload cannot tell apart is told why it fails", async () => {
+  const { summary } = await run(workload, lock(1n));
+  expect(summary.validity).toBe(false);
+  expect(summary.reasons[0]?.text).toMatch(ALIKE);
+});
+
+test("integers that round alike do not hide an unrelated failure", async () => {
+  const failing = register({ generate: fencing.generate, check: () => ({ message: "Other bug" }) });
+  const { summary } = await run(failing, lock(1n));
+  expect(summary.validity).toBe(false);
+  expect(summary.reasons[0]?.text).toStartWith("Other bug. ");
+  expect(summary.reasons[0]?.text).toMatch(ALIKE);
+});
+
+test("integers that round alike leave a passing run valid", async () => {
+  const passing = register({ generate: fencing.generate, check: () => undefined });
+  expect((await run(passing, lock(1n))).summary).toMatchObject({ validity: true, reasons: [] });
 });
 
 test("large integers that no request repeats do not hide a bug", async () => {
@@ -59,9 +74,14 @@ test("large integers that no request repeats do not hide a bug", async () => {
   expect(summary.reasons[0]?.text).toEndWith("1152921504606846977 as 1152921504606847000.");
 });
 
-test("a large float is not said to be a rounded integer", async () => {
+test.each([
+  ["a float", "1e30"],
+  ["an integer that a double holds exactly", `${2n ** 60n}`],
+  ["an integer whose double has the same digits", "1735689600001000000"],
+  ["an integer whose double differs only in notation", `${10n ** 30n}`],
+])("%s is not said to be rounded", async (_, text) => {
   const lenient = serve(["acquire", "read", "release"], () => ({ type }) => {
-    return { type: `${type}_ok`, token: 1, weight: 1e30 };
+    return { type: `${type}_ok`, token: 1, weight: JSON.rawJSON(text) };
   });
   const { summary } = await run(workload, lenient);
   expect(summary.validity).toBe(false);
