@@ -42,9 +42,10 @@ const DEFAULT_RPC_TIMEOUT_MS = 5000;
 
 /**
  * A client gets no error from a handler that fails after this long, because Maelstrom stops reading
- * a node that replies to a client that has left. The rest of the client's 5 s allows for queueing.
+ * a node that replies to a client that has left. The margin below the client's 5 s is small,
+ * because a handler that gives up at 4.9 s does so in order to reply in time.
  */
-const LATE_FAILURE_MS = 4750;
+const LATE_FAILURE_MS = 4950;
 
 /**
  * The error text for requests that arrive after `init` has failed. A failed `init` cannot be

@@ -418,12 +418,19 @@ test.each<[string, (node: Node, host: MemoryHost) => Handler]>([
   expect(handleSlowly("n2", makeHandler).types).toEqual(["error"]);
 });
 
-test("a client still gets a timely error, and a handler's own late reply", () => {
-  const timely = handleSlowly("c1", (node) => () => ping(node, { timeoutMs: 4500 }));
+test.each([
+  [4800, ["error"]],
+  [4949, ["error"]],
+  [4950, []],
+])("the client of a handler that fails after %d ms gets %j", (timeoutMs, types) => {
+  expect(handleSlowly("c1", (node) => () => ping(node, { timeoutMs })).types).toEqual(types);
+});
+
+test("a client still gets a handler's own late reply", () => {
   const own = handleSlowly("c1", (node) => async (request) => {
     await ping(node).catch(() => node.reply(request, { type: "error", code: 11 }));
   });
-  expect([timely.types, own.types]).toEqual([["error"], ["error"]]);
+  expect(own.types).toEqual(["error"]);
 });
 
 test.each([
