@@ -258,8 +258,8 @@ export class Load {
     const isRetired = worker.process !== worker.index;
     if (isRetired) session.worker = undefined;
     // A named session keeps its client connected, as a worker does, so that the client can still
-    // receive and ignore a late reply.
-    if (!isNamed) worker.client?.close();
+    // receive and ignore a late reply. So does any session if Maelstrom's clients would never leave.
+    if (!isNamed && !workload.reusesClients) worker.client?.close();
   }
 
   #generateRequest(session: Session, step: AskAction): PacketContent {

@@ -107,8 +107,8 @@ export interface RunnableWorkload {
   /** If true, operations are assigned to random free workers instead of round-robin. */
   readonly picksRandomWorker?: boolean;
   /**
-   * If true, a worker keeps its client after an indeterminate operation. Otherwise the worker opens
-   * a new client.
+   * If true, a worker keeps its client after an indeterminate operation, and a scenario's clients
+   * all stay connected. Otherwise the worker opens a new client.
    */
   readonly reusesClients?: boolean;
   /** Returns the request timeout for the given network latency. The default timeout is 5 s. */

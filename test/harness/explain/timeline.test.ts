@@ -147,8 +147,8 @@ test("a reply that came after its client had left is shown as late", async () =>
 /** Sends each reply again 10 ms later. */
 const repeater: NodeFactory = (host) => {
   const node = new Node(host);
-  node.on("generate", ({ src, body }) => {
-    const reply = { type: "generate_ok", id: 1, in_reply_to: body["msg_id"] };
+  node.on("echo", ({ src, body }) => {
+    const reply = { type: "echo_ok", echo: "a", in_reply_to: body["msg_id"] };
     const send = (): void => host.write(JSON.stringify({ src: "n0", dest: src, body: reply }));
     send();
     node.after(10, send);
@@ -158,11 +158,11 @@ const repeater: NodeFactory = (host) => {
 
 test("a second reply is shown as dropped because its client had left", async () => {
   const trial = await run(
-    "-w unique-ids --node-count 1",
-    '0s ask n0 {"type":"generate"}',
+    "-w echo --node-count 1",
+    '0s ask n0 {"type":"echo","echo":"a"}',
     repeater,
   );
-  expect(lines(trial).at(-1)).toEndWith("generate_ok 1 (dropped: the client had disconnected)");
+  expect(lines(trial).at(-1)).toEndWith("echo_ok a (dropped: the client had disconnected)");
 });
 
 test("marks the final read of every node that lacks a value", async () => {

@@ -1,8 +1,10 @@
 import { describe, expect, test } from "bun:test";
+import { Node } from "eddy";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { completeOptions, type TestOptions } from "../../../src/harness/workloads/test-options.ts";
 import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
+import { scriptedSpec } from "../../support/spec.ts";
 import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
@@ -40,4 +42,23 @@ test("a node's CRLF line endings are accepted without a warning", async () => {
     nodeThatWrites('{"src":"n1","dest":"n3","body":{"type":"x"}}\r'),
   );
   expect([end, warnings]).toEqual(["complete", []]);
+});
+
+test.each([
+  ["echo", { type: "echo", echo: "a" }, ["late-answer"]],
+  ["lin-kv", { type: "read", key: 0 }, []],
+  ["unique-ids", { type: "generate" }, []],
+  ["txn-list-append", { type: "txn", txn: [["r", 0, null]] }, []],
+])("in %s, a late reply to a scenario's %j causes the warnings %j", async (name, body, kinds) => {
+  const step = `0s ask n0 ${JSON.stringify(body)}`;
+  const spec = { ...scriptedSpec(`-w ${name} --node-count 1`, step), timeLimitSeconds: 8 };
+  const { warnings, history } = await runVirtual(spec, (host) => {
+    const node = new Node(host);
+    node.on(body.type, (request) => {
+      node.after(6000, () => node.reply(request, { type: "error", code: 11 }));
+    });
+    return node;
+  });
+  expect(history[0]?.type).toBe("invoke");
+  expect<readonly string[]>(warnings.map(({ kind }) => kind)).toEqual(kinds);
 });
