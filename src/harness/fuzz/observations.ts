@@ -10,10 +10,10 @@ import { type RunSpec } from "../spec.ts";
 import { hasMoreLatency } from "../triage/mild.ts";
 import { getWorkload } from "../workloads/index.ts";
 
-/** Each member has the `spec` of the first run that showed it. */
+/** Each member has the `spec` of a run that showed it: the one with the shortest script. */
 export interface Observations {
   readonly exception?: { readonly spec: RunSpec; readonly logged: LoggedException } | undefined;
-  /** A reply to a client that had left. */
+  /** A reply to a client that had left, unless the run had added latency and no fault. */
   readonly lateReply?: { readonly spec: RunSpec; readonly message: string } | undefined;
   /** The timeouts in runs with no faults or added latency, by type of request. */
   readonly timeouts?: { readonly spec: RunSpec; readonly counts: Counts } | undefined;
@@ -28,14 +28,15 @@ export function observe(trial: Trial, base: RunSpec): Observations {
   const late = [...outcome.warnings, ...outcome.violations].find(
     ({ kind }) => kind === "late-answer",
   );
-  const isCalm = !hasMoreLatency(spec, base) && extractFaults(history).length === 0;
+  const hasFaults = extractFaults(history).length > 0;
+  const isCalm = !hasFaults && !hasMoreLatency(spec, base);
   const nameRequest = makeRequestNamer(spec.workload, trial);
   const counts = sumCounts(
     isCalm ? expiredCalls(trial).map((call) => [nameRequest([call]), 1]) : [],
   );
   return {
     exception: logged && { spec, logged },
-    lateReply: late && { spec, message: late.message },
+    lateReply: late && (isCalm || hasFaults) ? { spec, message: late.message } : undefined,
     timeouts: counts.size > 0 ? { spec, counts } : undefined,
   };
 }
@@ -43,11 +44,18 @@ export function observe(trial: Trial, base: RunSpec): Observations {
 export function mergeObservations(all: readonly Observations[]): Observations {
   const timeouts = all.flatMap((one) => one.timeouts ?? []);
   const counts = sumCounts(timeouts.flatMap((one) => [...one.counts]));
+  const spec = findShortest(timeouts)?.spec;
   return {
-    exception: all.find(({ exception }) => exception)?.exception,
-    lateReply: all.find(({ lateReply }) => lateReply)?.lateReply,
-    timeouts: timeouts[0] && { spec: timeouts[0].spec, counts },
+    exception: findShortest(all.flatMap((one) => one.exception ?? [])),
+    lateReply: findShortest(all.flatMap((one) => one.lateReply ?? [])),
+    timeouts: spec && { spec, counts },
   };
+}
+
+function findShortest<Run extends { readonly spec: RunSpec }>(
+  runs: readonly Run[],
+): Run | undefined {
+  return runs.toSorted((a, b) => a.spec.scenario.length - b.spec.scenario.length)[0];
 }
 
 /** A run that is stopped also records its pending requests as timeouts. Those are left out. */

@@ -4,10 +4,11 @@ import { describe, expect, test } from "bun:test";
 import { Node } from "eddy";
 import { describeReplay, replayExitCode } from "../../../src/cli/saved/output.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
+import { mergeObservations, observe } from "../../../src/harness/fuzz/observations.ts";
 import { replayFinding, type SavedFinding } from "../../../src/harness/fuzz/replay.ts";
 import { type Pool } from "../../../src/harness/pool/pool.ts";
 import { type RunSpec } from "../../../src/harness/spec.ts";
-import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
+import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
 import { search } from "../../support/search.ts";
 import { scriptedSpec } from "../../support/spec.ts";
 import { logNode, send } from "../triage/log-node.ts";
@@ -81,6 +82,16 @@ describe.each(["virtual time", "real time", "both"])("with %s,", (mode) => {
     expect(observations.timeouts?.counts.get("echo")).toBe(count);
   });
 
+  test.each([
+    ["no fault", true, "0", []],
+    ["added latency", false, "10", []],
+    ["added latency and a fault", true, "10", ["0s cut n0 from n1"]],
+  ])("that a late reply is cited from a run with %s is %p", async (_, isCited, latency, faults) => {
+    const spec = scriptedSpec(`-w echo --node-count 2 --latency ${latency}`, ...faults, ECHO, ECHO);
+    const { observations } = await pass({ ...spec, timeLimitSeconds: 8 }, stumbling);
+    expect(observations.lateReply !== undefined).toBe(isCited);
+  });
+
   test.each([11, 22])("a replay names an operation that always got error %d", async (errorCode) => {
     const spec = scriptedSpec("-w kafka --node-count 1", send("a", 1));
     const refusing = logNode({ errorCode, rejects: ({ type }) => type === "commit_offsets" });
@@ -96,4 +107,28 @@ describe.each(["virtual time", "real time", "both"])("with %s,", (mode) => {
     expect((await pass(spec, repeating)).text).not.toContain("weak evidence");
     expect((await pass(spec, clean, STORM)).text).not.toContain("weak evidence");
   });
+});
+
+test("each observation cites the run with the shortest script", async () => {
+  const observed = [];
+  for (const length of [3, 1, 2]) {
+    const spec = scriptedSpec("-w echo --node-count 1", ...Array.from({ length }, () => ECHO));
+    observed.push(observe(await runTrial({ ...spec, timeLimitSeconds: 8 }, stumbling), spec));
+  }
+  const { exception, lateReply, timeouts } = mergeObservations(observed);
+  for (const cited of [exception, lateReply, timeouts])
+    expect(cited?.spec.scenario).toHaveLength(1);
+  expect(timeouts?.counts.get("echo")).toBe(3);
+});
+
+test.each([
+  [4000, undefined],
+  [6000, 1],
+])("a run that stops %d ms after a request counts %p timeouts", async (stopMs, count) => {
+  const spec = { ...scriptedSpec("-w echo --node-count 1", ECHO), timeLimitSeconds: 8 };
+  const trial = await runTrial(spec, (host) =>
+    echoNode((node) => node.after(stopMs, () => host.write("not JSON")))(host),
+  );
+  expect(trial.outcome.end).toBe("violation");
+  expect(observe(trial, spec).timeouts?.counts.get("echo")).toBe(count);
 });
