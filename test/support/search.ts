@@ -1,12 +1,13 @@
+import { devNull } from "node:os";
 import { parseFuzzArgs } from "../../src/cli/fuzz/command.ts";
-import { fuzzExitCode, printResult, toJson } from "../../src/cli/fuzz/output.ts";
+import { fuzzExitCode, printResult, toJson, type FuzzReport } from "../../src/cli/fuzz/output.ts";
 import { stdout } from "../../src/cli/terminal.ts";
-import { fuzz, type FuzzResult } from "../../src/harness/fuzz/fuzz.ts";
+import { fuzz } from "../../src/harness/fuzz/fuzz.ts";
 import { type SearchObserver } from "../../src/harness/fuzz/search.ts";
 import { type Pool } from "../../src/harness/pool/pool.ts";
 import { NEVER_ABORTED } from "./runs.ts";
 
-interface Searched extends FuzzResult {
+interface Searched extends FuzzReport {
   readonly suspectCount: number;
   /** The output, on one line. */
   readonly text: string;
@@ -14,13 +15,14 @@ interface Searched extends FuzzResult {
   readonly exitCode: number;
 }
 
-/** Does what `eddy fuzz` does with these options, on the given pool. */
+/** Does what `eddy fuzz` does with these options, on the given pool. It stores nothing. */
 export async function search(
   args: string,
   pool: Pool,
   observer: SearchObserver = {},
 ): Promise<Searched> {
-  const command = parseFuzzArgs(`--command node --seed 1 --time 600 ${args}`.split(" "))!;
+  const line = `--command node --seed 1 --time 600 --store ${devNull} ${args}`;
+  const command = parseFuzzArgs(line.split(" "))!;
   let suspectCount = 0;
   const result = await fuzz(command, pool, NEVER_ABORTED, {
     onTrial(runNumber, trial, suspect) {
@@ -29,8 +31,12 @@ export async function search(
     },
   });
   const report = { ...result, command, path: undefined, signalExitCode: undefined };
+  const text = printed(report).replaceAll("\n", " ");
+  return { ...report, suspectCount, text, json: toJson(report), exitCode: fuzzExitCode(report) };
+}
+
+export function printed(report: FuzzReport): string {
   const lines: string[] = [];
   printResult({ ...stdout, print: (line) => void lines.push(line) }, report);
-  const text = lines.join(" ").replaceAll("\n", " ");
-  return { ...result, suspectCount, text, json: toJson(report), exitCode: fuzzExitCode(report) };
+  return lines.join("\n");
 }

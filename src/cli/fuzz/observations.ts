@@ -6,22 +6,29 @@ import { describeException } from "../../harness/run/logged-exceptions.ts";
 import { type MissingPeer } from "../../harness/triage/missing-peers.ts";
 import { formatTestCommand } from "../spec/repeat.ts";
 import { type StoreOptions } from "../spec/settings.ts";
+import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
+import { printRepeat } from "./repeat.ts";
 
-/** Returns a paragraph for each run that is cited, with the command that repeats it. */
-export function describeObservations(
+/** Prints a paragraph for each run that is cited, with the command that repeats it. */
+export function printObservations(
+  out: Stream,
   { exception, lateReply, timeouts }: Observations,
   store: StoreOptions,
-): readonly string[] {
+): void {
   const remarks = [
     exception && { ...exception, text: describeException(exception.logged, null) },
     lateReply && { ...lateReply, text: `Warning: ${lateReply.message}` },
     timeouts && { ...timeouts, text: describeTimeouts(timeouts.counts) },
   ].filter((remark) => remark !== undefined);
   const byRun = Map.groupBy(remarks, (remark) => formatTestCommand(remark, store));
-  return [...byRun].map(([command, own]) =>
-    [...own.map(({ text }) => wrap(text)), `Repeat: ${command}`].join("\n"),
-  );
+  for (const [first, ...others] of byRun.values()) {
+    if (first === undefined) continue;
+    out.print("");
+    for (const { text } of [first, ...others]) out.print(wrap(text));
+    out.print("This repeats one such run, which eddy test may judge more strictly.");
+    printRepeat(out, first.spec, store);
+  }
 }
 
 export function describeMissingPeer({ name, cluster }: MissingPeer): string {

@@ -9,7 +9,7 @@ import { mayBeAboutConvergence } from "../../harness/triage/wait.ts";
 import { reportFailure } from "../command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "../exit.ts";
 import { findingToJson, printFinding } from "../fuzz/finding.ts";
-import { describeMissingPeer, describeObservations } from "../fuzz/observations.ts";
+import { describeMissingPeer, printObservations } from "../fuzz/observations.ts";
 import { printUndecided } from "../fuzz/output.ts";
 import { integer, UsageError } from "../option-values.ts";
 import { type OptionValues } from "../options.ts";
@@ -99,8 +99,9 @@ export async function replayCommand(path: string, line: CommandLine): Promise<nu
     reports.push(report(out, replay, finding, command));
     if (!replay.finding && !replay.undecided) observed.push(replay.observations);
   }
-  const remarks = describeObservations(mergeObservations(observed), command.output.store);
-  if (remarks.length > 0) out.print(`\n${remarks.join("\n\n")}\n`);
+  const observations = mergeObservations(observed);
+  printObservations(out, observations, command.output.store);
+  if (Object.values(observations).some(Boolean)) out.print("");
   return printSummary(out, path, command, reports, signal.reason);
 }
 

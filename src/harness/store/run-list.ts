@@ -89,7 +89,7 @@ function findRuns(store: string, segments: readonly string[]): readonly StoreEnt
 }
 
 /** A directory that is missing or inaccessible counts as empty. */
-function readEntries(directory: string): readonly Dirent[] {
+export function readEntries(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch (error) {
