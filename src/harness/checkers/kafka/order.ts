@@ -18,6 +18,7 @@ import {
   isSendOrPoll,
   type KafkaOperation,
   type Message,
+  type Offset,
   getMessages,
 } from "./log.ts";
 
@@ -29,6 +30,8 @@ type Logs = ReadonlyMap<string, Log>;
  */
 interface Position {
   readonly message: Message;
+  /** The offset that this operation saw. Other operations may have seen the message elsewhere. */
+  readonly offset: Offset | undefined;
   readonly operation: KafkaOperation;
 }
 
@@ -66,8 +69,8 @@ export function findOrderAnomalies(
     if (kind !== "send" && kind !== "poll") continue;
     for (const { key, observations } of operation.entries) {
       let before = type === "fail" ? undefined : last[kind].get(key);
-      for (const { message } of observations) {
-        const after = { message, operation };
+      for (const { message, offset } of observations) {
+        const after = { message, offset, operation };
         found.push(...checkStep(logs, before, after));
         before = after;
       }
@@ -114,11 +117,25 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
         const at = `at ${formatSeconds(second.invocation.timeNs)} s`;
         const where = first === second ? "in the same poll" : at;
         const next = `message ${formatValue(to.value)} ${formatOffsets(to)}`;
-        const problem = delta > 1 ? `it skipped ${formatValues(skipped)}` : "offsets must increase";
+        const problem = delta > 1 ? describeSkip(before, skipped, after) : "offsets must increase";
         return `${prefix} ${formatOffsets(from)} and then, ${where}, ${next}: ${problem}.`;
       },
     },
   ];
+}
+
+/**
+ * A message with several offsets still has one index, so a poll without a gap can count as a skip.
+ * This names only the messages whose sole offset lies between the two that were polled.
+ */
+function describeSkip(before: Position, skipped: readonly Message[], after: Position): string {
+  const { offset: low = Infinity } = before;
+  const { offset: high = -Infinity } = after;
+  const missed = skipped.filter(
+    ({ slots }) => slots.length === 1 && slots.every(({ offset }) => low < offset && offset < high),
+  );
+  if (missed.length === 0) return "with the conflicting offsets, that counts as a skip";
+  return `it skipped ${formatValues(missed)}`;
 }
 
 /**

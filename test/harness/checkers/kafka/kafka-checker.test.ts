@@ -283,6 +283,29 @@ describe("anomaly descriptions", () => {
     ]);
   });
 
+  test.each([
+    [
+      "does not say that a poll skipped messages that it returned",
+      ["0 1", "0 2", "1 3", "2 4"],
+      "[0 2] [1 3] [2 1] [3 4]",
+      ": with the conflicting offsets, that counts as a skip.",
+    ],
+    [
+      "names a message that a poll did skip, next to a duplicate",
+      ["0 1", "2 2", "3 3"],
+      "[0 1] [1 1] [3 3]",
+      ": it skipped message 2.",
+    ],
+  ])("%s", (_, sent, polled, ending) => {
+    const lines = [
+      ...sent.map((pair) => `0 does send [[:send "1" [${pair}]]]`),
+      `1 does poll [[:poll {"1" [${polled}]}]]`,
+      `2 does poll [[:poll {"1" [[${sent[1]}]]}]]`,
+    ];
+    const texts = reasonTexts(checkWorkload("kafka", parseShorthand(lines.join("\n"))));
+    expect(texts.find((text) => text.includes("skip"))).toEndWith(ending);
+  });
+
   test("reports an empty dependency graph", () => {
     const { validity, reasons } = checkWorkload(
       "kafka",
