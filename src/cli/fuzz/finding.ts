@@ -13,6 +13,7 @@ import { reportPath } from "../../harness/store/run-reader.ts";
 import { type Finding } from "../../harness/triage/confirm.ts";
 import { EXTENSION_SECONDS } from "../../harness/triage/extend.ts";
 import { isSlowConvergence, verdictWord } from "../../harness/triage/naming.ts";
+import { failedAtStartup } from "../../harness/triage/suspects.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
 import { wrap } from "../text.ts";
@@ -38,6 +39,12 @@ export function printFinding(
 export function findingExitCode(finding: Finding): number {
   const { invalid, failed, unknown } = ExitCode;
   return { Invalid: invalid, Failed: failed, Unknown: unknown }[verdictWord(finding)];
+}
+
+/** True for a search's own finding if it is unshrunk, although it got past the start-up. */
+export function needsShrinking(conclusion: Conclusion): boolean {
+  const { shrunk, trial } = conclusion;
+  return shrunk === undefined && !isReplay(conclusion) && !failedAtStartup(trial);
 }
 
 function isReplay(conclusion: Conclusion): conclusion is ReplayConclusion {

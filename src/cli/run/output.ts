@@ -1,7 +1,7 @@
 /** Prints the outcome of a test, for people and for scripts. */
 
 import { join } from "node:path";
-import { option, toArgs } from "../../harness/args.ts";
+import { toArgs } from "../../harness/args.ts";
 import { type RunFacts, type RunResult } from "../../harness/execute.ts";
 import { describeException } from "../../harness/run/logged-exceptions.ts";
 import { describeLog } from "../../harness/clusters/process/failures.ts";
@@ -16,7 +16,8 @@ import { formatCommandLine } from "../self.ts";
 import { printOut, type Stream } from "../terminal.ts";
 import { formatSummary, wrap } from "../text.ts";
 import { CLOSING_LINES } from "./maelstrom-output.ts";
-import { DEFAULT_STORE, type TestCommand } from "../spec/settings.ts";
+import { formatShrinkCommand } from "../spec/repeat.ts";
+import { type TestCommand } from "../spec/settings.ts";
 
 /** One of a command's `--test-count` tests. Its `spec` has its own seed. */
 export interface Test extends TestCommand {
@@ -71,10 +72,7 @@ export function printVerdict({ output, out }: Test, path: string, result: RunRes
     out.print(`Report:  ${reportPath(path)}`);
   }
   if (apparentFailures(result).length === 0) return;
-  const { directory } = output.store;
-  const storeArgs = directory === DEFAULT_STORE.directory ? [] : [directory];
-  const args = ["shrink", ...option("-w", result.spec.workloadFile), ...storeArgs];
-  out.print(`Shrink:  ${formatCommandLine(args)}`);
+  out.print(`Shrink:  ${formatShrinkCommand(result, output.store.directory)}`);
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Builds the `eddy test` command that repeats a run or replays a saved finding. */
+/** Builds the commands that repeat or shrink a run, or replay a saved finding. */
 
 import { option, toArgs } from "../../harness/args.ts";
 import { DEFAULT_SPEC, type RunSpec } from "../../harness/spec.ts";
@@ -38,6 +38,12 @@ export function formatReplayCommand(
     ...storeArgs(store),
     ...nodeArgs,
   ]);
+}
+
+/** `directory` is a stored run, or a store whose latest run is meant. */
+export function formatShrinkCommand({ spec }: Test, directory: string): string {
+  const positionals = directory === DEFAULT_STORE.directory ? [] : [directory];
+  return formatCommandLine(["shrink", ...option("-w", spec.workloadFile), ...positionals]);
 }
 
 function storeArgs({ directory, historyFormat }: StoreOptions): readonly string[] {

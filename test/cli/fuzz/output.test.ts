@@ -1,6 +1,10 @@
 import { expect, test } from "bun:test";
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { serve } from "../../harness/custom/runs.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { runEddy } from "../../support/process.ts";
+import { inProcessPool } from "../../support/runs.ts";
+import { printed, search } from "../../support/search.ts";
 
 const directory = emptyDirectory();
 
@@ -29,6 +33,7 @@ test("a node that cannot start is reported without a search or a timeline", asyn
   expect(exitCode).toBe(3);
   expect(finding).toMatchObject({ status: "confirmed", "operation-count": 0 });
   expect(text).toContain("No attempt to start the nodes succeeded");
+  expect(text).not.toContain("Shrink:");
 });
 
 test("the replay of a failure during start-up lists no operations", async () => {
@@ -37,4 +42,31 @@ test("the replay of a failure during start-up lists no operations", async () => 
   const text = Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).stdout.toString();
   expect(text).toContain("No attempt to start the nodes succeeded");
   expect(text).not.toContain("Please echo");
+});
+
+const ONE_RUN = "--node-count 1 --test-count 1";
+
+test("if nothing succeeded in an incomplete search, a --time follows the reason", async () => {
+  const report = await search(
+    `-w unique-ids ${ONE_RUN}`,
+    inProcessPool(() => serve(["generate"], () => () => ({ type: "error", code: 11 }))),
+  );
+  const gaps = [{ name: "run-count", text: "20 runs", seconds: 30 }] as const;
+  expect(printed({ ...report, gaps })).toContain(
+    "Not covered: 20 runs. No operation succeeded in any run. Try --time 30.",
+  );
+  expect(printed(report)).not.toContain("--time");
+  expect(printed({ ...report, gaps, signalExitCode: 130 })).not.toContain("--time");
+});
+
+test("a stored run that was not shrunk gets a command to shrink it", async () => {
+  const wrong = serve(["echo"], () => () => ({ type: "echo_ok", echo: "wrong" }));
+  const pool = inProcessPool(() => wrong);
+  const report = { ...(await search(`-w echo ${ONE_RUN}`, pool)), path: "runs/echo/1" };
+  const unshrunk = { ...report, conclusion: { ...report.conclusion!, shrunk: undefined } };
+  expect(printed(unshrunk)).toMatch(/^Shrink: .* shrink runs\/echo\/1$/mu);
+  expect(printed(report)).not.toContain("Shrink:");
+  expect(printed({ ...unshrunk, path: undefined })).not.toContain("Shrink:");
+  const command = parseFuzzArgs(["--history", "none"])!;
+  expect(printed({ ...unshrunk, command })).not.toContain("Shrink:");
 });
