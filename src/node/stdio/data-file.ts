@@ -253,8 +253,8 @@ export class DataFile implements Disk {
         : `SQLite may have applied the leftover ${journalPath} to it. `;
     return new Error(
       `${path} is corrupt or is not an eddy data file: ${reason}. ${this.#isAccepted ? "" : state}` +
-        `Restore an intact copy and delete any ${journalPath}, or remove the file to start ` +
-        "without its values",
+        `To restore a backup, delete the old ${journalPath} if it exists, then copy in the backup, ` +
+        `with its own journal if it has one. Or remove ${path} to start without its values`,
     );
   }
 }

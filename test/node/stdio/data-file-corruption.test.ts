@@ -140,6 +140,16 @@ describe("a commit interrupted by a crash or a power failure", () => {
     expect(data.bytes).not.toEqual(backup);
   });
 
+  test("makes a backup depend on its own journal, as the error says", () => {
+    const { during, journal } = interruptCommit();
+    // Tear the page that the journal saved first. Its number follows the journal's header sector.
+    const pageSize = journal.readUInt32BE(24);
+    const end = pageSize * journal.readUInt32BE(journal.readUInt32BE(20));
+    writeFileSync(data.path, during.fill(0, end - pageSize, end));
+    expect(() => data.open()).toThrow(/delete the old .*-journal.* its own journal if it has one/u);
+    expect(recoverWithJournal(during, journal)).toEqual(RECORDS);
+  });
+
   test("never yields wrong records if a bit in its journal flips", () => {
     const { during, journal } = interruptCommit();
     for (let offset = 0; offset < journal.length; offset += 9) {
