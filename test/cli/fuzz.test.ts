@@ -44,6 +44,7 @@ test("saves a finding, and replays it before each later search", async () => {
 
   expect(await fuzzCounter("lost-update", 1)).toMatchObject({
     exitCode: 1,
+    text: expect.not.stringContaining("Shrink:"),
     fuzz: { "run-count": 0 },
     finding: { title: "lost update", saved },
     replays: [{ file: saved, "valid?": false }],

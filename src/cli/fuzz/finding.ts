@@ -12,7 +12,7 @@ import { type RunSpec } from "../../harness/spec.ts";
 import { reportPath } from "../../harness/store/run-reader.ts";
 import { type Finding } from "../../harness/triage/confirm.ts";
 import { EXTENSION_SECONDS } from "../../harness/triage/extend.ts";
-import { isSlowConvergence, verdictWord } from "../../harness/triage/naming.ts";
+import { isSlowConvergence, shrinkableFailures, verdictWord } from "../../harness/triage/naming.ts";
 import { failedAtStartup } from "../../harness/triage/suspects.ts";
 import { ExitCode } from "../exit.ts";
 import { type Stream } from "../terminal.ts";
@@ -41,10 +41,11 @@ export function findingExitCode(finding: Finding): number {
   return { Invalid: invalid, Failed: failed, Unknown: unknown }[verdictWord(finding)];
 }
 
-/** True for a search's own finding if it is unshrunk, although it got past the start-up. */
+/** True for a search's own finding if it is unshrunk, and `eddy shrink` can work on its run. */
 export function needsShrinking(conclusion: Conclusion): boolean {
   const { shrunk, trial } = conclusion;
-  return shrunk === undefined && !isReplay(conclusion) && !failedAtStartup(trial);
+  if (shrunk !== undefined || isReplay(conclusion)) return false;
+  return !failedAtStartup(trial) && shrinkableFailures(trial).length > 0;
 }
 
 function isReplay(conclusion: Conclusion): conclusion is ReplayConclusion {

@@ -41,9 +41,18 @@ export function formatReplayCommand(
 }
 
 /** `directory` is a stored run, or a store whose latest run is meant. */
-export function formatShrinkCommand({ spec }: Test, directory: string): string {
+export function formatShrinkCommand(
+  { spec }: Test,
+  directory: string,
+  flags: readonly string[] = [],
+): string {
   const positionals = directory === DEFAULT_STORE.directory ? [] : [directory];
-  return formatCommandLine(["shrink", ...option("-w", spec.workloadFile), ...positionals]);
+  return formatCommandLine([
+    "shrink",
+    ...flags,
+    ...option("-w", spec.workloadFile),
+    ...positionals,
+  ]);
 }
 
 function storeArgs({ directory, historyFormat }: StoreOptions): readonly string[] {

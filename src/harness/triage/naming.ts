@@ -54,6 +54,14 @@ export function apparentFailures(checked: CheckedRun): readonly Failure[] {
   );
 }
 
+/** The failures that `eddy shrink` takes up. One type of request may well block during a fault. */
+export function shrinkableFailures(checked: CheckedRun): readonly Failure[] {
+  return decidingFailures(failuresIn(checked)).filter(
+    ({ silence, isOverlooked }) =>
+      !(isOverlooked && silence?.f !== undefined && silence.isUnderFaults),
+  );
+}
+
 /**
  * Names the failure that decides the verdict in the headline of a run's summary, and any sign of a
  * storm in the caveats. The verdict stays as it is.

@@ -1,10 +1,12 @@
 import { expect, test } from "bun:test";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { serve } from "../../harness/custom/runs.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { runEddy } from "../../support/process.ts";
-import { inProcessPool } from "../../support/runs.ts";
+import { inProcessPool, runTrial } from "../../support/runs.ts";
 import { printed, search } from "../../support/search.ts";
+import { scriptedSpec } from "../../support/spec.ts";
 
 const directory = emptyDirectory();
 
@@ -59,14 +61,39 @@ test("if nothing succeeded in an incomplete search, a --time follows the reason"
   expect(printed({ ...report, gaps, signalExitCode: 130 })).not.toContain("--time");
 });
 
-test("a stored run that was not shrunk gets a command to shrink it", async () => {
+/** Returns the report of a stored finding, and the same report had it not been shrunk. */
+async function findWrongEcho(options: string = ONE_RUN) {
   const wrong = serve(["echo"], () => () => ({ type: "echo_ok", echo: "wrong" }));
   const pool = inProcessPool(() => wrong);
-  const report = { ...(await search(`-w echo ${ONE_RUN}`, pool)), path: "runs/echo/1" };
+  const report = { ...(await search(`-w echo ${options}`, pool)), path: "runs/echo/1" };
   const unshrunk = { ...report, conclusion: { ...report.conclusion!, shrunk: undefined } };
+  return { report, unshrunk };
+}
+
+test("a stored run that was not shrunk gets a command to shrink it", async () => {
+  const { report, unshrunk } = await findWrongEcho();
   expect(printed(unshrunk)).toMatch(/^Shrink: .* shrink runs\/echo\/1$/mu);
   expect(printed(report)).not.toContain("Shrink:");
   expect(printed({ ...unshrunk, path: undefined })).not.toContain("Shrink:");
   const command = parseFuzzArgs(["--history", "none"])!;
   expect(printed({ ...unshrunk, command })).not.toContain("Shrink:");
+});
+
+test("the command to shrink a run keeps --no-save, and says that it cannot keep --jobs 1", async () => {
+  const { unshrunk } = await findWrongEcho(`${ONE_RUN} --no-save --jobs 1`);
+  expect(printed(unshrunk)).toMatch(/ shrink --no-save runs\/echo\/1\n.*has no --jobs/u);
+  expect(printed((await findWrongEcho()).unshrunk)).not.toContain("--jobs");
+});
+
+test("there is no command for a run in which eddy shrink would find nothing to shrink", async () => {
+  const stuck = serve(["add", "read"], () => ({ type, element }) => {
+    if (type === "read") return { type: "read_ok", value: [0] };
+    return element === 0 ? { type: "add_ok" } : undefined;
+  });
+  const steps = ["0s cut n0 from n1", "0s broadcast 0 at n0", "1s broadcast 1 at n0"];
+  const trial = await runTrial(scriptedSpec("-w g-set --node-count 2", ...steps), stuck);
+  expect(failuresIn(trial)).toMatchObject([{ silence: { f: "add", isUnderFaults: true } }]);
+  const { unshrunk } = await findWrongEcho();
+  const conclusion = { ...unshrunk.conclusion, trial };
+  expect(printed({ ...unshrunk, conclusion })).not.toContain("Shrink:");
 });
