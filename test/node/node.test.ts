@@ -426,6 +426,28 @@ test.each([
   expect(handleSlowly("c1", (node) => () => ping(node, { timeoutMs })).types).toEqual(types);
 });
 
+test.each([
+  [4900, 49, ["error"]],
+  [4900, 50, []],
+  [4000, 150, ["error"]],
+])("if a failure after %d ms takes %d ms to log, the client gets %j", (timeoutMs, logMs, types) => {
+  const handled = handleSlowly("c1", (node, host) => {
+    host.log = () => void (host.nowMs += logMs);
+    return () => ping(node, { timeoutMs });
+  });
+  expect(handled.types).toEqual(types);
+});
+
+test("a client gets a synchronous handler's error, however long the node has run", () => {
+  const { types } = handleSlowly("c1", (_, host) => {
+    host.nowMs += 60_000;
+    return () => {
+      throw new Error("failed");
+    };
+  });
+  expect(types).toEqual(["error"]);
+});
+
 test("a client still gets a handler's own late reply", () => {
   const own = handleSlowly("c1", (node) => async (request) => {
     await ping(node).catch(() => node.reply(request, { type: "error", code: 11 }));
