@@ -9,6 +9,10 @@
  * A failed request rejects with an RpcError whose code is `ErrorCode.keyDoesNotExist`,
  * `ErrorCode.preconditionFailed` or `ErrorCode.timeout`. After a timeout, the operation may or may
  * not have taken effect.
+ *
+ * With `resendMs`, a request can be applied more than once, because the services do not drop
+ * duplicates. A `compareAndSet` that succeeded can then reject with `ErrorCode.preconditionFailed`,
+ * and a repeated `write` can undo a later one.
  */
 
 import { ErrorCode, RpcError } from "./errors.ts";
