@@ -20,6 +20,16 @@ test("gives no advice from the counts alone, and mentions --faithful", () => {
   );
 });
 
+test("states what an echo's node sent, and suggests both forwarding and retries as causes", () => {
+  const diagnosis = new StormDiagnosis();
+  diagnosis.record("n0", "n1", { type: "add" });
+  const echo = { src: "n0", dest: "n1", body: '{"type":"add"}', timeMs: 0 };
+  expect(diagnosis.describe({ echo })).toContain(
+    "n0 sent the same message to n1 many times in quick succession. " +
+      "Look for forwarded duplicates or rapid retries.",
+  );
+});
+
 test("counts the messages between nodes first, even if a service got more", () => {
   expect(diagnose([60, "seq-kv", "cas"], [70, "seq-kv", "read"], [50, "n1", "add"])).toStartWith(
     "Message storm: the nodes sent each other 50 add messages for 2 client requests. " +

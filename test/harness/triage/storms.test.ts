@@ -275,7 +275,9 @@ describe("the likely cause of a hang", () => {
       expect(result.run.end).toBe("complete");
       expect(failuresIn(result)[0]).toMatchObject({
         kind: "hang",
-        text: expect.stringMatching(/kept receiving the same message.* sent at [\d.]+ s:/u),
+        text: expect.stringMatching(
+          /sent the same message to n\d many times in quick succession\. The first request .* sent at [\d.]+ s:/u,
+        ),
       });
     },
   );
