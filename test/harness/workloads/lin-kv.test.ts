@@ -25,7 +25,7 @@ describe("lin-kv histories that Maelstrom has checked", () => {
       .map(({ history }) => reasonTexts(checkWorkload("lin-kv", history)));
     expect(reasons).toEqual([
       [
-        "key 0 is not linearizable: n0 acknowledged a cas from 3 to 2 (process 0, 0.002 to 0.003 s). " +
+        "key 0 is not linearizable: a cas from 3 to 2 at n0 succeeded (process 0, 0.002 to 0.003 s). " +
           "At that point the value could only have been 1. " +
           "The value was set by write 1 at n0 (process 0, 0.000 to 0.001 s).",
       ],
@@ -41,7 +41,7 @@ describe("lin-kv histories that Maelstrom has checked", () => {
           "The value was set by write 4 at n1 (process 1, 1.810 to 1.812 s).",
       ],
       [
-        "key 1 is not linearizable: n2 acknowledged a cas from 0 to 4 (process 5, 1.992 to 1.997 s). " +
+        "key 1 is not linearizable: a cas from 0 to 4 at n2 succeeded (process 5, 1.992 to 1.997 s). " +
           "At that point the value could only have been 3. " +
           "The value was set by write 3 at n1 (process 4, 1.948 to 1.953 s).",
       ],
@@ -79,11 +79,11 @@ describe("the lin-kv checker", () => {
       1 ok cas [0 [1 2]]
       2 ok cas [0 [1 3]]`);
     expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
-      "key 0 is not linearizable: n2 acknowledged a cas from 1 to 3 (process 2, 0.003 to 0.006 s). " +
+      "key 0 is not linearizable: a cas from 1 to 3 at n2 succeeded (process 2, 0.003 to 0.006 s). " +
         "The value could have been 1, 2 or 4 at that point, but no ordering is consistent with both " +
         "this cas and the other replies. Concurrent operations: write 4 at n0 (process 3, invoked at " +
         "0.004 s, indeterminate) and cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s). " +
-        "Other orders are ruled out because n1 acknowledged a cas from 1 to 2 " +
+        "Other orders are ruled out because a cas from 1 to 2 at n1 succeeded " +
         "(process 1, 0.002 to 0.005 s).",
     ]);
   });
@@ -101,7 +101,7 @@ describe("the lin-kv checker", () => {
       "key 0 is not linearizable: n0 read 2 (process 0, 0.006 to 0.007 s). " +
         "At that point the value could only have been 1. " +
         "The value was set by cas from 2 to 1 at n1 (process 1, 0.002 to 0.004 s). " +
-        "Other orders are ruled out because n2 acknowledged a cas from 2 to 2 (process 2, 0.003 to 0.005 s).",
+        "Other orders are ruled out because a cas from 2 to 2 at n2 succeeded (process 2, 0.003 to 0.005 s).",
     ]);
   });
 
