@@ -5,8 +5,9 @@ import { readFileSync } from "node:fs";
 import { type Browser } from "playwright-core";
 import { hasBrowser, launchBrowser } from "../support/browser.ts";
 import { emptyDirectory } from "../support/directory.ts";
+import { executable } from "../support/executable.ts";
 import { isAlive, until } from "../support/waiting.ts";
-import { killServers, serve } from "./own-node-driver.ts";
+import { killServers, open, serve, start } from "./own-node-driver.ts";
 
 /** A node that appends its PID to a `.pids` file beside the script, and never replies. */
 const UNRESPONSIVE = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
@@ -117,6 +118,15 @@ describe.skipIf(!hasBrowser)("the playground with a user's node, in a browser", 
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
+
+  test("shows a run in a browser that cannot iterate over streams", async () => {
+    const { url } = await start("--bin", executable(), "-w", "echo", "--node-count", "1");
+    const { page } = await open(browser, url);
+    expect(await page.evaluate("Symbol.asyncIterator in ReadableStream.prototype")).toBe(false);
+    expect(await page.locator(".badge").textContent()).toBe("Valid");
+    expect(await page.locator(".event-log").textContent()).toContain("echo_ok");
+    await page.close();
+  });
 
   test("rejects a run request from another origin", async () => {
     const { url, path } = await serve(directory, UNRESPONSIVE);

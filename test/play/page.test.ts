@@ -106,6 +106,37 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await panel.waitFor({ state: "hidden" });
   });
 
+  test("Escape closes Share or the help first, and then the details", async () => {
+    const page = await open(SMALL);
+    const popovers = page.locator(":popover-open");
+    const details = page.locator(".panel.is-pinned");
+    await page.getByRole("button", { name: "n0", exact: true }).click();
+    for (const show of [() => toggle(page, "Share"), () => page.keyboard.press("?")]) {
+      await show();
+      expect(await popovers.count()).toBe(1);
+      await page.keyboard.press("Escape");
+      expect([await popovers.count(), await details.isVisible()]).toEqual([0, true]);
+    }
+    await page.keyboard.press("Escape");
+    await details.waitFor({ state: "hidden" });
+  });
+
+  test("retries a change of the URL until the browser accepts it", async () => {
+    const page = await open(SMALL);
+    // Playback would cancel the retry, so pause it by seeking.
+    await seek(page, 500);
+    await page.waitForURL(/&at=500$/u);
+    await page.evaluate(`{
+      let refusals = 2;
+      history.replaceState = () => {
+        if (--refusals === 0) delete history.replaceState;
+        throw new DOMException("Too many calls", "SecurityError");
+      };
+    }`);
+    await seek(page, 700);
+    await page.waitForURL(/&at=700$/u);
+  });
+
   test("killing a node leaves earlier events unchanged, and can be undone and redone", async () => {
     const page = await open(SMALL);
     const before = await readEvents(page);
