@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 import { runCommand, runEddy } from "../support/process.ts";
@@ -37,7 +38,7 @@ test("saves a finding, and replays it before each later search", async () => {
   const { saved } = finding;
   expect(saved).toMatch(/^eddy-regressions\/4\/lost-update-[\da-f]{6}\.txt$/u);
   expect(finding.reproduce).toEndWith(
-    ` test --replay ${saved} --jobs 1 --bin ${COUNTER} -- lost-update`,
+    ` test --replay ${saved} --jobs 1 --bin ${shellQuote(COUNTER)} -- lost-update`,
   );
   const text = readFileSync(join(directory, saved), "utf8");
   expect(readFileSync(join(directory, finding.store, "finding.txt"), "utf8")).toBe(text);

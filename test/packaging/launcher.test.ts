@@ -4,7 +4,7 @@
  */
 
 import { beforeEach, describe, expect, test } from "bun:test";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyDirectory } from "../support/directory.ts";
 import { until } from "../support/waiting.ts";
@@ -12,8 +12,11 @@ import { until } from "../support/waiting.ts";
 const SOURCES = join(import.meta.dir, "../../src");
 const directory = emptyDirectory();
 
-/** A stand-in for eddy. It handles signals as eddy does, and takes a moment to shut down. */
-const PROGRAM = `#!${process.execPath}
+/**
+ * A stand-in for eddy. It handles signals as eddy does, and takes a moment to shut down. It finds Bun
+ * through a link, because a shebang cannot hold a path with a space.
+ */
+const PROGRAM = `#!${directory}/bun
 import { writeFileSync } from "node:fs";
 import { abortOnSignal, reraiseSigintOnExit } from ${JSON.stringify(`${SOURCES}/cli/exit.ts`)};
 const signal = abortOnSignal();
@@ -28,6 +31,7 @@ process.exit(signal.reason);
 
 describe.skipIf(Bun.which("node") === null)("the launcher", () => {
   beforeEach(async () => {
+    symlinkSync(process.execPath, `${directory}/bun`);
     for (const libc of ["", "-musl"]) {
       const path = `${directory}/node_modules/eddy-${process.platform}-${process.arch}${libc}`;
       mkdirSync(path, { recursive: true });

@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser } from "playwright-core";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { hasBrowser, launchBrowser } from "../support/browser.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { FLOOD, killServers, open, serve, start } from "./own-node-driver.ts";
@@ -30,7 +31,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     const path = join(directory, "node.mjs");
     const source = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.mjs"), "utf8");
     writeFileSync(path, source);
-    const command = `${process.execPath} ${path}`;
+    const command = `${shellQuote(process.execPath)} ${path}`;
     const build = `! grep -n oops ${path}`;
     const { url } = await start("--command", command, "--build", build, "--watch", path);
     const pages = (await Promise.all([open(browser, url), open(browser, url)])).map(

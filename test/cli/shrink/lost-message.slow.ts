@@ -6,6 +6,7 @@
 
 import { expect, test } from "bun:test";
 import { join } from "node:path";
+import { shellQuote } from "../../../src/harness/history/text.ts";
 import { runEddy } from "../../support/process.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
@@ -14,7 +15,7 @@ const directory = sharedDirectory();
 test.skipIf(Bun.which("python3") === null)(
   "if a Python node never retransmits, its failure shrinks to one broadcast on two nodes",
   async () => {
-    const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
+    const program = ["--command", `python3 ${shellQuote(join(import.meta.dir, "gossip.py"))}`];
     const load = ["--seed", "3", "--rate", "20", "--time-limit", "3", "--recovery", "2"];
     const faults = ["--nemesis", "partition", "--nemesis-interval", "1"];
     await runEddy("", [

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
+import { shellQuote } from "../../../src/harness/history/text.ts";
 import { runEddy } from "../../support/process.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
@@ -12,7 +13,7 @@ test.skipIf(Bun.which("python3") === null)(
     const python = await Bun.$`python3 -c 'import sys; print(sys.executable, end="")'`.text();
     const program = [
       "--command",
-      `'${python}' -S ${join(import.meta.dir, "gossip.py")}`,
+      `${shellQuote(python)} -S ${shellQuote(join(import.meta.dir, "gossip.py"))}`,
       "--node-count",
       "2",
     ];

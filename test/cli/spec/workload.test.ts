@@ -8,7 +8,8 @@ import { runEddy } from "../../support/process.ts";
 
 const directory = emptyDirectory();
 
-const NODE = `--bin ${join(import.meta.dir, "local-queue.ts")}`;
+const NODE_SOURCE = readFileSync(join(import.meta.dir, "local-queue.ts"), "utf8");
+const NODE = "--bin local-queue.ts";
 const FAILING_TEST = `test -w queue.ts --virtual --node-count 2 --time-limit 2 --seed 1 ${NODE}`;
 const FUZZ = `fuzz -w queue.ts --virtual --seed 1 --jobs 1 --json ${NODE}`;
 
@@ -22,6 +23,8 @@ async function eddy(line: string, cwd = directory) {
 }
 
 beforeEach(() => {
+  // The command lines are split at spaces, so they cannot hold the node's path in the clone.
+  write("local-queue.ts", NODE_SOURCE);
   write("queue.ts", `${QUEUE}console.error("LOADED");`);
   write("stack.ts", QUEUE.replace('"queue"', '"stack"'));
 });
@@ -184,8 +187,10 @@ test("a rejection during a test is a workload error, with JSON", async () => {
 test("a node's rejection is not the workload's, even in a module that both import", async () => {
   write("both.ts", 'export async function fail() { await 0; throw new Error("oops"); }');
   write("queue.ts", `import "./both.ts"; ${QUEUE}`);
-  const node = readFileSync(join(import.meta.dir, "local-queue.ts"), "utf8");
-  write("node.ts", `${node}import { fail } from "./both.ts"; fail(); Promise.reject("text");`);
+  write(
+    "node.ts",
+    `${NODE_SOURCE}import { fail } from "./both.ts"; fail(); Promise.reject("text");`,
+  );
   const { exitCode, stderr } = await eddy(
     "test -w queue.ts --virtual --node-count 1 --time-limit 2 --seed 1 --bin node.ts",
   );
