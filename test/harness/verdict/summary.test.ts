@@ -615,7 +615,7 @@ describe("challenge limits", () => {
     const pace = { askedRate: 50, reachedRate: 45, busyFraction: 0, lateFraction: 0.1349 };
     const verdict = slowHistory().check({ pace, challenge });
     expect(findings(verdict)).toEqual([
-      "Unknown: the harness ran behind schedule 13.4% of the time, which may have inflated the latencies and message counts. A busy machine or the nodes' own traffic can cause that. Try a less busy machine, or eddy test --virtual.",
+      "Unknown: the harness ran behind schedule 13.4% of the time, which may have inflated the latencies and message counts. A busy machine or the nodes' own traffic can cause that. Check whether they send too many messages, or try a less busy machine. On Linux, eddy test --virtual measures both without lag.",
       "p50 latency: 750 ms (must be below 400 ms)",
       "max latency: 750 ms (must be below 600 ms)",
     ]);
