@@ -14,6 +14,7 @@ import { checkFile } from "../../src/harness/store/check.ts";
 import { formatSummary } from "../../src/cli/text.ts";
 import { exitCodeFor } from "../../src/cli/exit.ts";
 import { prettyEdn, writeEdn } from "../../src/harness/history/edn.ts";
+import { shellQuote } from "../../src/harness/history/text.ts";
 import { readHistory } from "../harness/verdict/histories.ts";
 import { executable } from "../support/executable.ts";
 import { SCRIPT, startIn, type Run } from "../support/test-command.ts";
@@ -227,6 +228,20 @@ describe("usage errors", () => {
     expect(output).toBe("");
     expect(errors).toStartWith(`eddy test: ${text}`);
     expect(errors).toEndWith("\nTry: eddy test --help\n");
+  });
+
+  test("--bin with an interpreter and a script suggests a --command that works", async () => {
+    writeFileSync(`${directory}/my node.sh`, `exec '${executable()}'\n`);
+    const load = "-w echo --node-count 1 --rate 100 --time-limit 1 --seed 1";
+    const eddy = (node: string) =>
+      Bun.spawnSync(["sh", "-c", `"$0" test ${load} ${node}`, executable()], { cwd: directory });
+    const { exitCode, stderr } = eddy("--bin sh 'my node.sh'");
+    const [suggestion = ""] = /--command .*/u.exec(stderr.toString()) ?? [];
+    expect([exitCode, suggestion]).toEqual([64, `--command ${shellQuote("sh 'my node.sh'")}`]);
+    expect(stderr.toString()).not.toContain("did you mean");
+    expect(eddy(suggestion).exitCode).toBe(0);
+    // Without a script, the user may have meant the program on PATH.
+    expect(eddy("--bin sh").stderr.toString()).toContain("did you mean");
   });
 });
 
