@@ -14,6 +14,7 @@ import { type Backend } from "../../../src/harness/clusters/backend.ts";
 import { type TestOptions } from "../../../src/harness/workloads/test-options.ts";
 import { type Host, Node } from "../../../src/index.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
+import { search as fuzzCommand } from "../../support/search.ts";
 import { parseSpec } from "../../support/spec.ts";
 
 const ECHO = inProcessBackend((host) => {
@@ -23,13 +24,17 @@ const ECHO = inProcessBackend((host) => {
 });
 
 /** An echo node that crashes if `when` says so: during start-up, or at the end of the run. */
-function crashing(when: (run: TestOptions) => "start" | "end" | false, message = "oops"): Backend {
+function crashing(
+  when: (run: TestOptions) => "start" | "end" | false,
+  message = "oops",
+  kind: "early-exit" | "no-start" = "early-exit",
+): Backend {
   return {
     async run(options, context) {
       const moment = when(options);
       const outcome = await ECHO.run(options, moment === "start" ? {} : context);
       if (moment === false) return outcome;
-      const violations = [{ kind: "early-exit", node: "n0", timeMs: 0, message } as const];
+      const violations = [{ kind, node: "n0", timeMs: 0, message }];
       const history = moment === "start" ? [] : outcome.history;
       return { ...outcome, history, violations, end: "violation" };
     },
@@ -75,6 +80,12 @@ async function search(node: Backend, skipsStartupFailures: boolean) {
   return run.result();
 }
 
+/** Returns what `eddy fuzz` prints for a base test of five echo nodes. */
+async function output(node: Backend, args = "--test-count 1"): Promise<string> {
+  const pool = inProcessPool(() => node);
+  return (await fuzzCommand(`-w echo ${args}`, pool)).text;
+}
+
 describe("a failure during start-up", () => {
   test.each([false, true])(
     "is reported unshrunk if no run starts (skipping: %p)",
@@ -92,6 +103,33 @@ describe("a failure during start-up", () => {
     const { finding, failedStartCount } = await search(node, true);
     expect(finding).toBeUndefined();
     expect(failedStartCount).toBeGreaterThan(0);
+  });
+
+  test("in a smaller cluster suggests a --node-count with which the nodes start", async () => {
+    const node = crashing(({ nodes }) => nodes.length < 5 && "start");
+    expect(await output(node)).toContain(
+      "This run has 2 nodes, and your test has 5. If your node needs that many, add --node-count 5.",
+    );
+    expect(await output(node, "--test-count 1 --node-count 5")).toContain("no finding");
+  });
+
+  test("in a smaller cluster suggests no --node-count if it is a race", async () => {
+    const node = crashing(({ nodes, seed }) => nodes.length < 5 && seed % 2 === 0 && "start");
+    const text = await output(node, "--test-count 12");
+    expect(text).toContain("This run has 1 node, and your test has 5.");
+    expect(text).not.toContain("--node-count");
+  });
+
+  test.each([
+    ["the cluster has the base test's size", "early-exit", "--test-count 1 --node-count 5"],
+    ["the program could not be started", "no-start", "--test-count 1"],
+  ] as const)("does not mention the size if %s", async (_, kind, args) => {
+    const text = await output(
+      crashing(() => "start", "oops", kind),
+      args,
+    );
+    expect(text).toContain("No attempt to start the nodes succeeded");
+    expect(text).not.toContain("This run has");
   });
 });
 
