@@ -47,6 +47,13 @@ test("reads the extension of a file in any letter case", async () => {
   expect(stdout).toStartWith("Replayed a.TXT: passed");
 });
 
+test("skips the ._NAME.txt files in which macOS keeps attributes", async () => {
+  save("a.txt", "safety phantom");
+  writeFileSync(join(directory, "._a.txt"), "\0\u0005\u0016\u0007");
+  const { exitCode, stdout } = await replay(". --virtual");
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining("1 of 1 replay passed")]);
+});
+
 test("with --virtual, replays a real-time finding in virtual time and says so", async () => {
   save("a.txt", "crash early-exit");
   const { stdout } = await replay("a.txt --virtual --test-count 2");
