@@ -1,8 +1,7 @@
 /**
  * `bun test/releases/add.ts` records compatibility fixtures for the current version: stored runs, a
  * node's data directory, and the example programs. The fixtures go in a directory named after the
- * version. The directory common/ holds the files that several releases share. A file that is
- * already in common/ is not recorded again.
+ * version. It leaves out the programs that have not changed, and the files that are in common/.
  */
 
 import {
@@ -20,7 +19,7 @@ import packageJson from "../../package.json";
 import { init, line } from "../support/messages.ts";
 import { runEddy } from "../support/process.ts";
 import kept from "./common/data/odd/kept.json";
-import { runLine } from "./workspace.ts";
+import { inheritedPrograms, runLine } from "./workspace.ts";
 
 const LOAD = "--virtual --json --seed 1 --node-count 3 --rate 20 --time-limit 1";
 const FAULTS = "--nemesis partition,kill --kill-groups one --nemesis-interval 0.3 --time-limit 2";
@@ -47,8 +46,9 @@ const release = join(import.meta.dir, packageJson.version);
 const work = mkdtempSync(join(tmpdir(), "eddy-release-"));
 try {
   cpSync(join(import.meta.dir, "../../src/examples"), join(work, "programs"), { recursive: true });
-  for (const path of new Bun.Glob("programs/*.ts").scanSync(work)) {
-    record(path, readFileSync(join(work, path), "utf8"));
+  for (const name of new Bun.Glob("*.ts").scanSync(join(work, "programs"))) {
+    const text = readFileSync(join(work, "programs", name), "utf8");
+    if (!isInherited(name, text)) record(`programs/${name}`, text);
   }
   const runs: string[] = [];
   for (const [name, options] of Object.entries(TESTS)) runs.push(await storeTest(name, options));
@@ -66,17 +66,26 @@ async function storeTest(name: string, options: string): Promise<string> {
   // One journal is enough to test `eddy report`. This run's journal is chosen because the run uses
   // the `relay` strategy, whose messages do not change between releases.
   if (name === "broadcast-invalid") files.push("journal.jsonl");
-  for (const file of files) record(`store/${name}/${file}`, latest(file));
+  for (const file of files) {
+    const path = `store/${name}/${file}`;
+    if (!isCommon(path, latest(file))) record(path, latest(file));
+  }
   const run: Record<string, unknown> = { name, "run.json": JSON.parse(latest("run.json")) };
   if (!isCommon(`store/${name}/output.json`, output)) run["output.json"] = JSON.parse(output);
   return `${JSON.stringify(run)}\n`;
 }
 
-/** Writes a file to the release's directory, unless common/ already has that file. */
+/** Writes a file to the release's directory. */
 function record(path: string, text: string): void {
-  if (isCommon(path, text)) return;
   mkdirSync(dirname(join(release, path)), { recursive: true });
   writeFileSync(join(release, path), text);
+}
+
+/** True if the release would inherit a program with this name and exactly this text. */
+function isInherited(name: string, text: string): boolean {
+  const paths = inheritedPrograms(packageJson.version).map((source) => join(source, name));
+  const inherited = paths.find(existsSync);
+  return inherited !== undefined && readFileSync(inherited, "utf8") === text;
 }
 
 /**

@@ -42,6 +42,23 @@ test.each(commands)("%s: %s", async (release, command) => {
   expect([exitCode, errors]).toEqual([0, expect.anything()]);
 });
 
+test("each version of a program is stored once", () => {
+  const paths = [...new Bun.Glob("*/programs/*").scanSync(import.meta.dir)];
+  const byText = Map.groupBy(paths, (path) => readFileSync(join(import.meta.dir, path), "utf8"));
+  expect([...byText.values()].filter((copies) => copies.length > 1)).toEqual([]);
+});
+
+test.each([
+  ["0.7.5", "0.5.0"],
+  ["0.7.6", "0.7.6"],
+  ["0.7.7", "0.7.6"],
+  ["0.2.0", "common"],
+  ["a98ff18", "common"],
+])("%s is unpacked with the log.ts that is stored in %s", (release, source) => {
+  const stored = readFileSync(join(import.meta.dir, source, "programs/log.ts"), "utf8");
+  expect(read(`${release}/programs/log.ts`)).toBe(stored);
+});
+
 /** The stored runs that this file reruns. `make soak` reruns all of them, through reruns.slow.ts. */
 const QUICK_RERUNS =
   /^0\.2\.0\/store\/(?:broadcast|broadcast-invalid|g-counter|kafka|lin-kv|txn-list-append)$/u;

@@ -5,8 +5,10 @@
 
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   symlinkSync,
@@ -17,6 +19,9 @@ import { dirname, join } from "node:path";
 import { executable } from "../support/executable.ts";
 
 const ROOT = join(import.meta.dir, "../..");
+
+/** Matches the releases that are named after a version rather than a commit. */
+const VERSION = /^\d+\.\d+\.\d+$/u;
 
 /**
  * The contents of a data directory's `kept.json`: the values that are stored in the directory, and
@@ -58,13 +63,26 @@ export function unpackReleases(): string {
   return directory;
 }
 
-/** Copies the shared files from common/ into a release, and writes the JSON files of each run. */
+/**
+ * The directories from which a release takes the programs that it does not store, in order of
+ * precedence: those of earlier versions, newest first, and then common/.
+ */
+export function inheritedPrograms(release: string): readonly string[] {
+  const versions = readdirSync(import.meta.dir).filter((name) => VERSION.test(name));
+  const earlier = VERSION.test(release)
+    ? versions.filter((version) => Bun.semver.order(version, release) < 0)
+    : [];
+  return [...earlier.toSorted(Bun.semver.order).toReversed(), "common"]
+    .map((name) => join(import.meta.dir, name, "programs"))
+    .filter(existsSync);
+}
+
+/** Copies the files that a release shares with others, and writes the JSON files of each run. */
 function unpack(directory: string, release: string): void {
-  const copyCommon = (path: string): void => {
-    const options = { recursive: true, force: false };
-    cpSync(join(directory, "common", path), join(directory, release, path), options);
-  };
-  copyCommon("programs");
+  const copyMissing = (source: string, path: string): void =>
+    cpSync(source, join(directory, release, path), { recursive: true, force: false });
+  const copyCommon = (path: string): void => copyMissing(join(directory, "common", path), path);
+  for (const source of inheritedPrograms(release)) copyMissing(source, "programs");
   copyCommon("data");
   for (const line of readLines(join(directory, release, "runs.jsonl"))) {
     const { name, ...files }: Run = JSON.parse(line);
