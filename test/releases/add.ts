@@ -19,7 +19,7 @@ import packageJson from "../../package.json";
 import { init, line } from "../support/messages.ts";
 import { runEddy } from "../support/process.ts";
 import kept from "./common/data/odd/kept.json";
-import { inheritedPrograms, runLine } from "./workspace.ts";
+import { isInherited, runLine } from "./workspace.ts";
 
 const LOAD = "--virtual --json --seed 1 --node-count 3 --rate 20 --time-limit 1";
 const FAULTS = "--nemesis partition,kill --kill-groups one --nemesis-interval 0.3 --time-limit 2";
@@ -48,7 +48,7 @@ try {
   cpSync(join(import.meta.dir, "../../src/examples"), join(work, "programs"), { recursive: true });
   for (const name of new Bun.Glob("*.ts").scanSync(join(work, "programs"))) {
     const text = readFileSync(join(work, "programs", name), "utf8");
-    if (!isInherited(name, text)) record(`programs/${name}`, text);
+    if (!isInherited(packageJson.version, name, text)) record(`programs/${name}`, text);
   }
   const runs: string[] = [];
   for (const [name, options] of Object.entries(TESTS)) runs.push(await storeTest(name, options));
@@ -79,13 +79,6 @@ async function storeTest(name: string, options: string): Promise<string> {
 function record(path: string, text: string): void {
   mkdirSync(dirname(join(release, path)), { recursive: true });
   writeFileSync(join(release, path), text);
-}
-
-/** True if the release would inherit a program with this name and exactly this text. */
-function isInherited(name: string, text: string): boolean {
-  const paths = inheritedPrograms(packageJson.version).map((source) => join(source, name));
-  const inherited = paths.find(existsSync);
-  return inherited !== undefined && readFileSync(inherited, "utf8") === text;
 }
 
 /**

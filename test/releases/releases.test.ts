@@ -10,7 +10,14 @@ import { checkFile } from "../../src/harness/store/check.ts";
 import { init, line } from "../support/messages.ts";
 import { runEddy } from "../support/process.ts";
 import { testReruns } from "./reruns.ts";
-import { find, type StoredValues, readLines, unpackReleases, runLine } from "./workspace.ts";
+import {
+  find,
+  isInherited,
+  type StoredValues,
+  readLines,
+  unpackReleases,
+  runLine,
+} from "./workspace.ts";
 
 const directory = unpackReleases();
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -42,10 +49,12 @@ test.each(commands)("%s: %s", async (release, command) => {
   expect([exitCode, errors]).toEqual([0, expect.anything()]);
 });
 
-test("each version of a program is stored once", () => {
-  const paths = [...new Bun.Glob("*/programs/*").scanSync(import.meta.dir)];
-  const byText = Map.groupBy(paths, (path) => readFileSync(join(import.meta.dir, path), "utf8"));
-  expect([...byText.values()].filter((copies) => copies.length > 1)).toEqual([]);
+test("no release stores a program that it would inherit", () => {
+  const copies = find(import.meta.dir, "programs/*").filter((path) => {
+    const [release = "", , name = ""] = path.split("/");
+    return isInherited(release, name, readFileSync(join(import.meta.dir, path), "utf8"));
+  });
+  expect(copies).toEqual([]);
 });
 
 test.each([

@@ -63,11 +63,18 @@ export function unpackReleases(): string {
   return directory;
 }
 
+/** True if `release` would inherit a program with this name and exactly this text. */
+export function isInherited(release: string, name: string, text: string): boolean {
+  const paths = inheritedPrograms(release).map((source) => join(source, name));
+  const inherited = paths.find(existsSync);
+  return inherited !== undefined && readFileSync(inherited, "utf8") === text;
+}
+
 /**
  * The directories from which a release takes the programs that it does not store, in order of
  * precedence: those of earlier versions, newest first, and then common/.
  */
-export function inheritedPrograms(release: string): readonly string[] {
+function inheritedPrograms(release: string): readonly string[] {
   const versions = readdirSync(import.meta.dir).filter((name) => VERSION.test(name));
   const earlier = VERSION.test(release)
     ? versions.filter((version) => Bun.semver.order(version, release) < 0)
