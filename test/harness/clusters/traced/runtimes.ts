@@ -3,6 +3,7 @@
  * resends unacknowledged messages. The directory nodes/ has one version of that node per language.
  */
 
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { shellQuote } from "../../../../src/harness/history/text.ts";
 import { runBuild } from "../../../support/compile.ts";
@@ -48,7 +49,10 @@ export const RUNTIMES: readonly Runtime[] = [
     name: "Java",
     tool: "javac",
     prepare(directory) {
-      runBuild("javac", "-J-XX:TieredStopAtLevel=1", "-d", directory, source("Retry.java"));
+      // Under the C locale, javac cannot open a path with an accent, which the clone's may have.
+      const copy = join(directory, "Retry.java");
+      copyFileSync(source("Retry.java"), copy);
+      runBuild("javac", "-J-XX:TieredStopAtLevel=1", "-d", directory, copy);
       return command("java", "-cp", directory, "Retry");
     },
   },
