@@ -1,7 +1,15 @@
 /** Tests the Makefile's rule that fetches the pinned Bun, with fakes of npm, Node.js and Bun. */
 
 import { beforeEach, expect, test } from "bun:test";
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { emptyDirectory, writeFiles } from "../support/directory.ts";
 
@@ -24,9 +32,18 @@ function fake(path: string, name: string, script = ""): void {
 }
 
 function installNpm(fetch = FETCH): void {
-  fake(`${tools}/npm`, "npm", fetch);
-  fake(`${tools}/node`, "node", INSTALL);
+  fake(`${tools}/npm`, "npm", `case $1 in install) ${fetch};; esac`);
+  fake(`${tools}/node`, "node", `case $1 in install.js) ${INSTALL};; esac`);
 }
+
+/** Set-ups in which npm cannot fetch Bun. Under WSL, PATH often has Windows' npm but no `node`. */
+const WITHOUT_NPM: [string, () => unknown][] = [
+  ["neither npm nor node", () => {}],
+  ["npm but no node", () => [installNpm(), rmSync(`${tools}/node`)]],
+  ["node but no npm", () => [installNpm(), rmSync(`${tools}/npm`)]],
+  ["an npm that does not run", () => [installNpm(), fake(`${tools}/npm`, "npm", "exit 1")]],
+  ["a node that does not run", () => [installNpm(), fake(`${tools}/node`, "node", "exit 1")]],
+];
 
 function installBun(version: string, fetch = FETCH): void {
   const script = `case $1 in --version) echo ${version};; add) ${fetch};; install.js) ${INSTALL};; esac`;
@@ -62,32 +79,36 @@ test.each([
   ["npm and another Bun", () => [installNpm(), installBun("1.5.0")]],
 ])("with %s, npm fetches the pinned Bun", (_, install) => {
   install();
+  const options =
+    `--prefix .bun/${PINNED} --cache .bun/cache --no-save --no-package-lock ` +
+    "--no-audit --no-fund --ignore-scripts";
   expect(make()).toMatchObject({
     success: true,
-    calls: [
-      expect.stringMatching(/^npm install .* bun@9\.9\.9$/u),
-      "node install.js",
-      "pinned install",
-    ],
+    calls: [`npm install ${options} bun@${PINNED}`, "node install.js", "pinned install"],
   });
 });
 
-test("without npm, another Bun fetches the pinned one, and caches it inside the project", () => {
-  installBun("1.5.0");
-  const options = `--cwd .bun/${PINNED} --cache-dir ${project}/.bun/cache --no-save --ignore-scripts`;
-  expect(make()).toMatchObject({
-    success: true,
-    calls: [`bun add ${options} bun@${PINNED}`, "bun install.js", "pinned install"],
-  });
-  // Otherwise `bun add` would go up to eddy's own package.json.
-  expect(existsSync(`${project}/.bun/${PINNED}/package.json`)).toBe(true);
-});
+test.each(WITHOUT_NPM)(
+  "with %s, another Bun fetches the pinned one into the project",
+  (_, install) => {
+    install();
+    installBun("1.5.0");
+    const options = `--cwd .bun/${PINNED} --cache-dir ${project}/.bun/cache --no-save --ignore-scripts`;
+    expect(make()).toMatchObject({
+      success: true,
+      calls: [`bun add ${options} bun@${PINNED}`, "bun install.js", "pinned install"],
+    });
+    // Otherwise `bun add` would go up to eddy's own package.json.
+    expect(existsSync(`${project}/.bun/${PINNED}/package.json`)).toBe(true);
+  },
+);
 
-test("with neither, make asks for Bun or npm", () => {
+test.each(WITHOUT_NPM)("with %s, and no Bun, make says what it needs", (_, install) => {
+  install();
   expect(make()).toEqual({
     success: false,
     calls: [],
-    errors: expect.stringContaining("Building eddy needs Bun or npm."),
+    errors: expect.stringContaining("Building eddy needs Bun, or Node.js with npm."),
   });
 });
 

@@ -7,8 +7,9 @@ import { mainPackage, platformPackage, type Package } from "../../src/packaging/
 import { TARGETS } from "../../src/packaging/build.ts";
 import { executable } from "../support/executable.ts";
 
-export const hasNpm: boolean = Bun.which("npm") !== null;
-if (!hasNpm) console.warn("Skipped the tests of the npm packages: npm is not installed.");
+/** Under WSL, PATH often has Windows' npm but no `node`. */
+export const hasNpm: boolean = Bun.which("npm") !== null && Bun.which("node") !== null;
+if (!hasNpm) console.warn("Skipped the tests of the npm packages: they need Node.js and npm.");
 
 /** The build targets that match this machine. On Linux, there is one for glibc and one for musl. */
 const HOST_TARGETS = TARGETS.filter(
