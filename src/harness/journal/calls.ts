@@ -2,8 +2,9 @@
 
 import { hasTimedOut, pairCalls, type Call } from "../history/calls.ts";
 import { type Trial } from "../pool/pool.ts";
+import { type NetworkEvent } from "../run/recording.ts";
 import { getWorkload } from "../workloads/index.ts";
-import { type Exchange, type Message } from "./exchanges.ts";
+import { type Exchange } from "./exchanges.ts";
 
 export interface LinkedCalls {
   /** The calls that sent a request, in invocation order. */
@@ -30,7 +31,7 @@ export function historyTimeNs({ outcome }: Trial, timeMs: number): number {
 }
 
 /** A call that timed out may still have had a timely reply, if it sends several requests. */
-export function isAfterTimeout(trial: Trial, call: Call, reply: Message): boolean {
+export function isAfterTimeout(trial: Trial, call: Call, reply: NetworkEvent): boolean {
   return hasTimedOut(call) && historyTimeNs(trial, reply.timeMs) >= call.completion.timeNs;
 }
 

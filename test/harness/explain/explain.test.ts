@@ -10,7 +10,8 @@ import { planFromHistory } from "../../../src/harness/plan/recorded-plan.ts";
 import { type Explanation } from "../../../src/harness/verdict/explanation.ts";
 import { checkRun } from "../../../src/harness/verdict/checked-run.ts";
 import { runTrial } from "../../support/runs.ts";
-import { parseSpec } from "../../support/spec.ts";
+import { parseSpec, scriptedSpec } from "../../support/spec.ts";
+import { interceptRequests, reply } from "../node-programs.ts";
 import { backgroundCounter, TWO_ADDS } from "../shrink/background-counter.ts";
 
 function run(args: string, scenario: string, node: NodeFactory): Promise<Trial> {
@@ -173,4 +174,73 @@ test("a prompt reply is not called late if the operation's next request timed ou
   const { rows = [], cause } = explainTrial(await run(args, scenario, uncommittingLog)) ?? {};
   expect(rows.find(({ isAtFault }) => isAtFault)?.text).toEndWith("(0 ms)");
   expect(cause).toBe("");
+});
+
+describe("a reply with the wrong in_reply_to", () => {
+  test("is the cause of a hang", async () => {
+    const node = interceptRequests("read", (call) =>
+      reply(call, { type: "read_ok", messages: [], in_reply_to: 7 }),
+    );
+    const trial = await run("-w broadcast --node-count 1", "0s broadcast 0 at n0", node);
+    expect(explainTrial(trial)).toMatchObject({
+      title: "hang",
+      cause:
+        "n0 sent c3 a reply with in_reply_to 7, but c3's request had msg_id 1, so c3 ignored it.",
+    });
+  });
+
+  /** What the node sends. The client is the one that timed out, unless `isToOther` is set. */
+  interface Stray {
+    /** As JSON text. */
+    readonly id: string;
+    readonly type?: string;
+    readonly isToOther?: boolean;
+    /** Counted from client a's first request, which comes 1 s before its second. */
+    readonly atMs?: number;
+  }
+
+  const ADD = '{"type":"add","delta":0}';
+  const SCENARIO = `0s ask n0 as a ${ADD}; 100ms ask n0 as b ${ADD}; 1s ask n0 as a ${ADD}`;
+
+  /** Explains the timeout of client a's second add, which has `msg_id` 2 and is not answered. */
+  async function causeAfter(stray: Stray): Promise<string | undefined> {
+    const { id, type = "add_ok", isToOther = false, atMs = 1100 } = stray;
+    const makeNode: NodeFactory = (host) => {
+      const node = new Node(host);
+      const clients: string[] = [];
+      function send(): void {
+        const dest = clients[isToOther ? 1 : 0];
+        host.write(`{"src":"n0","dest":"${dest}","body":{"type":"${type}","in_reply_to":${id}}}`);
+      }
+      node.on("add", (request) => {
+        if (clients.push(request.src) === 1) node.after(atMs, send);
+        if (request.body["msg_id"] === 1) node.reply(request, { type: "add_ok" });
+      });
+      node.on("read", (request) => node.reply(request, { type: "read_ok", value: 0 }));
+      return node;
+    };
+    const options = "-w g-counter --node-count 1 --availability total";
+    const trial = await runTrial(scriptedSpec(options, SCENARIO), makeNode);
+    expect(trial.recording.events.at(-1)?.timeMs).toBeGreaterThan(atMs);
+    const explanation = explainTrial(trial);
+    expect(explanation?.symptom).toStartWith("n0's add timed out");
+    return explanation?.cause;
+  }
+
+  test.each(["3", "18446744073709551615"])("is quoted as written if it is %s", async (id) => {
+    expect(await causeAfter({ id })).toBe(
+      `n0 sent c2 a reply with in_reply_to ${id}, but c2's request had msg_id 2, so c2 ignored it.`,
+    );
+  });
+
+  test.each<[string, Stray]>([
+    ["went to another client", { id: "3", isToOther: true }],
+    ["is a duplicate reply to an earlier request", { id: "1" }],
+    ["is of another type", { id: "3", type: "read_ok" }],
+    ["came before the request", { id: "3", atMs: 500 }],
+    ["came after the timeout", { id: "3", atMs: 6500 }],
+    ["has an ID that is not a number", { id: "[3]" }],
+  ])("is not the cause of a timeout if it %s", async (_, stray) => {
+    expect(await causeAfter(stray)).toBe("");
+  });
 });
