@@ -7,6 +7,7 @@ import { startShrinking } from "../../../src/harness/fuzz/conclude.ts";
 import { findingToJson } from "../../../src/cli/fuzz/finding.ts";
 import { confirm } from "../../../src/harness/triage/confirm.ts";
 import { fuzz } from "../../../src/harness/fuzz/fuzz.ts";
+import { replayFinding } from "../../../src/harness/fuzz/replay.ts";
 import { Search } from "../../../src/harness/fuzz/search.ts";
 import { suspectsIn } from "../../../src/harness/triage/suspects.ts";
 import { inProcessBackend } from "../../../src/harness/clusters/in-process/backend.ts";
@@ -105,15 +106,15 @@ describe("a failure during start-up", () => {
     expect(failedStartCount).toBeGreaterThan(0);
   });
 
-  test("in a smaller cluster suggests a --node-count with which the nodes start", async () => {
+  test("in a smaller cluster gives both sizes, and no advice", async () => {
     const node = crashing(({ nodes }) => nodes.length < 5 && "start");
-    expect(await output(node)).toContain(
-      "This run has 2 nodes, and your test has 5. If your node needs that many, add --node-count 5.",
-    );
+    const text = await output(node);
+    expect(text).toContain("This run has 2 nodes, and your test has 5.");
+    expect(text).not.toContain("--node-count");
     expect(await output(node, "--test-count 1 --node-count 5")).toContain("no finding");
   });
 
-  test("in a smaller cluster suggests no --node-count if it is a race", async () => {
+  test("in a smaller cluster gives both sizes if it is a race, too", async () => {
     const node = crashing(({ nodes, seed }) => nodes.length < 5 && seed % 2 === 0 && "start");
     const text = await output(node, "--test-count 12");
     expect(text).toContain("This run has 1 node, and your test has 5.");
@@ -131,6 +132,30 @@ describe("a failure during start-up", () => {
     expect(text).toContain("No attempt to start the nodes succeeded");
     expect(text).not.toContain("This run has");
   });
+
+  test("does not mention the size in a replay", async () => {
+    const { base } = OPTIONS.space;
+    const spec = parseSpec("-w echo --virtual --node-count 1 --time-limit 1 --seed 1");
+    const failure = { kind: "crash", type: "early-exit", title: "crash" } as const;
+    const { conclusion } = await replayFinding(
+      { spec, base, failure, runCount: 1, path: "" },
+      inProcessPool(() => crashing(() => "start")),
+      NEVER_ABORTED,
+    );
+    expect(conclusion?.finding.startup).toBe("always");
+    expect(conclusion?.trial.spec.nodes.length).toBeLessThan(base.nodes.length);
+    expect(findingToJson(conclusion!, OPTIONS, undefined)).toMatchObject({
+      explanation: expect.not.stringContaining("This run has"),
+    });
+  });
+});
+
+test("a crash after start-up does not mention the size of a smaller cluster", async () => {
+  const pool = inProcessPool(() => crashing(() => "end"));
+  const { conclusion, text } = await fuzzCommand("-w echo --test-count 1", pool);
+  expect(conclusion?.finding.trial.spec.nodes.length).toBeLessThan(5);
+  expect(text).toContain("oops");
+  expect(text).not.toContain("This run has");
 });
 
 /** Acknowledges every send. `rejects` chooses the polls that fail, and the others are empty. */
