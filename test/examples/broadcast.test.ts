@@ -3,6 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import { emptyDirectory } from "../support/directory.ts";
 import { init, line } from "../support/messages.ts";
+import { hasTools } from "../support/tools.ts";
 import { prepare, STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 
 const directory = emptyDirectory();
@@ -13,7 +14,8 @@ for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory
 
 for (const node of STARTER_NODES) {
   const [interpreter = ""] = node.interpreters;
-  describe.skipIf(Bun.which(interpreter) === null)(`the ${node.language} starter node`, () => {
+  const name = `the ${node.language} starter node`;
+  describe.if(hasTools([interpreter], name))(name, () => {
     const command = prepare(node);
 
     test("rejects unknown and malformed requests", async () => {

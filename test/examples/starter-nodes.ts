@@ -12,6 +12,7 @@ import { compileBeforeAll, runBuild } from "../support/compile.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 import { VALID } from "../support/expected-text.ts";
+import { hasTools } from "../support/tools.ts";
 
 interface StarterNode {
   readonly language: string;
@@ -44,8 +45,8 @@ export function prepare({ file, interpreters: [interpreter = ""] }: StarterNode)
  */
 export function testHeaderCommands(node: StarterNode, directory: string): void {
   const { language, file, interpreters } = node;
-  const isMissing = interpreters.some((name) => Bun.which(name) === null);
-  describe.skipIf(isMissing)(`the ${language} starter node's header comment`, () => {
+  const name = `the ${language} starter node's header comment`;
+  describe.if(hasTools(interpreters, name))(name, () => {
     // Fill the compiler's cache, so that a build command in the comment only has to link.
     prepare(node);
 

@@ -7,6 +7,7 @@ import { beforeEach, describe, expect, test } from "bun:test";
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyDirectory } from "../support/directory.ts";
+import { hasTools } from "../support/tools.ts";
 import { until } from "../support/waiting.ts";
 
 const SOURCES = join(import.meta.dir, "../../src");
@@ -29,7 +30,7 @@ console.log("shut down");
 process.exit(signal.reason);
 `;
 
-describe.skipIf(Bun.which("node") === null)("the launcher", () => {
+describe.if(hasTools(["node"], "the tests of the launcher"))("the launcher", () => {
   beforeEach(async () => {
     symlinkSync(process.execPath, `${directory}/bun`);
     for (const libc of ["", "-musl"]) {

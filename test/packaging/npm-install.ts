@@ -6,10 +6,10 @@ import { tarGz } from "../../src/packaging/archive.ts";
 import { mainPackage, platformPackage, type Package } from "../../src/packaging/npm.ts";
 import { TARGETS } from "../../src/packaging/build.ts";
 import { executable } from "../support/executable.ts";
+import { hasTools } from "../support/tools.ts";
 
 /** Under WSL, PATH often has Windows' npm but no `node`. */
-export const hasNpm: boolean = Bun.which("npm") !== null && Bun.which("node") !== null;
-if (!hasNpm) console.warn("Skipped the tests of the npm packages: they need Node.js and npm.");
+export const hasNpm: boolean = hasTools(["npm", "node"], "the tests of the npm packages");
 
 /** The build targets that match this machine. On Linux, there is one for glibc and one for musl. */
 const HOST_TARGETS = TARGETS.filter(

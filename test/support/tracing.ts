@@ -5,6 +5,7 @@
 
 import { checkTracing } from "../../src/harness/clusters/traced/support.ts";
 import { runBuild } from "./compile.ts";
+import { hasTools } from "./tools.ts";
 
 const unavailableReason = await checkTracing();
 if (unavailableReason !== undefined) console.warn(`Tracer tests skipped: ${unavailableReason}.`);
@@ -13,8 +14,9 @@ export const canTrace: boolean = unavailableReason === undefined;
 
 /** True if `command` can be used. `neededFor` names the tests that are skipped without it. */
 export function isInstalled(command: string, neededFor: string): boolean {
-  if (Bun.which(command) !== null && !lacksToolchain(command)) return true;
-  if (canTrace) console.warn(`Skipped ${neededFor}: ${command} is not installed.`);
+  if (!hasTools([command], neededFor)) return false;
+  if (!lacksToolchain(command)) return true;
+  console.warn(`Skipped ${neededFor}: ${command} has no toolchain.`);
   return false;
 }
 

@@ -9,10 +9,11 @@ import { join } from "node:path";
 import { shellQuote } from "../../../src/harness/history/text.ts";
 import { runEddy } from "../../support/process.ts";
 import { sharedDirectory } from "../../support/directory.ts";
+import { hasTools } from "../../support/tools.ts";
 
 const directory = sharedDirectory();
 
-test.skipIf(Bun.which("python3") === null)(
+test.if(hasTools(["python3"], "the test of shrinking a lost message"))(
   "if a Python node never retransmits, its failure shrinks to one broadcast on two nodes",
   async () => {
     const program = ["--command", `python3 ${shellQuote(join(import.meta.dir, "gossip.py"))}`];

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { shellQuote } from "../../../src/harness/history/text.ts";
 import { runEddy } from "../../support/process.ts";
 import { sharedDirectory } from "../../support/directory.ts";
+import { hasTools } from "../../support/tools.ts";
 
 const directory = sharedDirectory();
 
-test.skipIf(Bun.which("python3") === null)(
+test.if(hasTools(["python3"], "the test of shrinking a crash in real time"))(
   "shrinks a crashing test to one broadcast, and prints the node's log path relative to the run directory",
   async () => {
     // Find the real interpreter. The python3 on PATH may be a version manager's slow shim.

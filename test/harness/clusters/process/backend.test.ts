@@ -4,6 +4,7 @@ import { processBackend } from "../../../../src/harness/clusters/process/backend
 import { completeOptions } from "../../../../src/harness/workloads/test-options.ts";
 import { sharedDirectory } from "../../../support/directory.ts";
 import { fixedLaunch } from "../../../support/launch.ts";
+import { hasTools } from "../../../support/tools.ts";
 
 const directory = sharedDirectory();
 
@@ -11,11 +12,8 @@ for (const [language, interpreter, file] of [
   ["Python", "python3", "healthy.py"],
   ["Node.js", "node", "healthy.mjs"],
 ] as const) {
-  const isMissing = Bun.which(interpreter) === null;
-  const title = isMissing ? `${language}: skipped, ${interpreter} is not installed` : language;
-
-  test.skipIf(isMissing)(
-    `a cluster of correct nodes runs without protocol violations or warnings: ${title}`,
+  test.if(hasTools([interpreter], `the cluster of ${language} nodes`))(
+    `a cluster of correct nodes runs without protocol violations or warnings: ${language}`,
     async () => {
       const options = completeOptions({
         nodes: ["n1", "n2", "n3"],
