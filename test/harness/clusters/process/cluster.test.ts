@@ -26,6 +26,7 @@ import {
   SpawnError,
 } from "../../../../src/harness/clusters/process/cluster.ts";
 import { isAlive, until } from "../../../support/waiting.ts";
+import { hasTools } from "../../../support/tools.ts";
 
 const DEFAULT_PIPE_KIND = pipeKindFor(process.platform);
 
@@ -34,6 +35,8 @@ const DEFAULT_PIPE_KIND = pipeKindFor(process.platform);
  * pairs that macOS uses.
  */
 const PIPE_KINDS = [...new Set<PipeKind>([DEFAULT_PIPE_KIND, "socket"])];
+
+const hasPython = hasTools(["python3"], "the tests of asyncio");
 
 let directory: string;
 let pipeKind: PipeKind;
@@ -129,7 +132,7 @@ describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
     expect(stdoutLines).toEqual(["n1: 0", "n1: 1", "n1: 2", "n1: end"]);
   });
 
-  test.skipIf(Bun.which("python3") === null)("stays open under Python's asyncio", async () => {
+  test.if(hasPython)("stays open under Python's asyncio", async () => {
     // asyncio closes its stdout as soon as a poll reports that descriptor as readable.
     const program = `#!/usr/bin/env python3
 import asyncio, sys
@@ -294,30 +297,77 @@ describe("stdio", () => {
         `    {"src":${"x".repeat(193)}…`,
     ]);
   });
+});
 
-  test("reports a message that is complete but has no trailing newline", async () => {
-    startScript(`printf '{"src":"n1"}'; sleep 60`);
+/** Starts a node that writes `text`, and then `rest` when it is sent a line. */
+async function startStalled(text: string, rest = "\n"): Promise<ProcessCluster> {
+  const nodes = startScript(`printf '${text}'; read -r go; printf '${rest}'; sleep 60`);
+  await until(() => nodes.lastLines("n1").length > 0);
+  return nodes;
+}
+
+async function writeRest(nodes: ProcessCluster): Promise<void> {
+  nodes.write("n1", "go");
+  await until(() => stdoutLines.length > 0);
+}
+
+describe("a line without a newline", () => {
+  const MESSAGE = '{"src":"n1"}';
+  const MISSING = `Node n1 wrote a message without a trailing newline:\n    ${MESSAGE}`;
+
+  /** Long enough for a newline to be late, and well within its grace period. */
+  const LATE_MS = 1300;
+
+  test("is reported when the grace period is over", async () => {
+    await startStalled(MESSAGE);
     await until(() => violations.length > 0);
-    expect(violations).toEqual([
-      'Node n1 wrote a message without a trailing newline:\n    {"src":"n1"}',
-    ]);
+    expect(violations).toEqual([MISSING]);
   });
 
-  test("waits for the rest of a partial message", async () => {
-    startScript(`printf '{"src":'; sleep 1.3; echo '"n1"}'; sleep 60`);
-    await until(() => stdoutLines.length > 0);
-    expect(stdoutLines).toEqual(['n1: {"src":"n1"}']);
+  test.each([
+    ["LF", "\n"],
+    ["CRLF", "\r\n"],
+  ])("is accepted if its %s comes late", async (_, newline) => {
+    const nodes = await startStalled(MESSAGE, newline);
+    await Bun.sleep(LATE_MS);
+    await writeRest(nodes);
+    expect(stdoutLines.map((line) => line.trimEnd())).toEqual([`n1: ${MESSAGE}`]);
     expect(violations).toEqual([]);
   });
 
-  test("does not report a missing newline while the node is paused", async () => {
-    const nodes = startScript(`printf '{"src":"n1"}'; sleep 0.5; echo; sleep 60`);
-    await Bun.sleep(200);
+  test("is reported if the newline is late and other output comes first", async () => {
+    const nodes = await startStalled(MESSAGE, `${MESSAGE}\n`);
+    await Bun.sleep(LATE_MS);
+    await writeRest(nodes);
+    expect(violations).toEqual([MISSING]);
+  });
+
+  test("is reported at the end of a run only if the newline is late", async () => {
+    const nodes = await startStalled(MESSAGE);
+    nodes.reportLateNewlines();
+    expect(violations).toEqual([]);
+    await Bun.sleep(LATE_MS);
+    nodes.reportLateNewlines();
+    expect(violations).toEqual([MISSING]);
+  });
+
+  test("is not reported if the message is incomplete", async () => {
+    const nodes = await startStalled('{"src":', '"n1"}\n');
+    await Bun.sleep(LATE_MS);
+    nodes.reportLateNewlines();
+    await writeRest(nodes);
+    expect([stdoutLines, violations]).toEqual([[`n1: ${MESSAGE}`], []]);
+  });
+
+  test("is not reported while the node is paused", async () => {
+    const nodes = await startStalled(MESSAGE);
+    await Bun.sleep(LATE_MS);
     nodes.pause("n1");
-    await Bun.sleep(1300);
+    await Bun.sleep(LATE_MS);
+    nodes.reportLateNewlines();
     nodes.resume("n1");
-    await until(() => stdoutLines.length > 0);
-    expect([stdoutLines, violations]).toEqual([['n1: {"src":"n1"}'], []]);
+    await writeRest(nodes);
+    expect([stdoutLines, violations]).toEqual([[`n1: ${MESSAGE}`], []]);
   });
 });
 
