@@ -10,7 +10,7 @@ import { formatList, pluralize } from "../history/text.ts";
 import { type Trial } from "../pool/pool.ts";
 import { formatTime, type TimelineRow } from "../verdict/explanation.ts";
 import { abridge, findProof, type Entry } from "./abridge.ts";
-import { describeCall, describeExchanges } from "./describe.ts";
+import { describeCall, describeExchanges, isLabelledReply } from "./describe.ts";
 import { historyTimeNs } from "../journal/calls.ts";
 import {
   isError,
@@ -105,8 +105,7 @@ function groupExchanges(run: LinkedRun): Entry[] {
 }
 
 function identify(message: Message): unknown {
-  const { content, deliveryCount, dropCount } = message;
-  return [payloadOf(message), "in_reply_to" in content, deliveryCount, dropCount];
+  return [payloadOf(message), isLabelledReply(message), message.deliveryCount, message.dropCount];
 }
 
 /** True for a successful `init`, and for a successful `topology` before the first operation. */

@@ -46,6 +46,43 @@ function loner(setUp: (node: Node) => void = () => {}): NodeFactory {
   };
 }
 
+/** The texts of the rows for these bodies, which n0 sends to n1. */
+async function rowsFor(...bodies: readonly object[]): Promise<readonly string[]> {
+  const makeNode: NodeFactory = (host) => {
+    const node = loner()(host);
+    return {
+      wake: () => node.wake(),
+      receive(line) {
+        const { src, body } = JSON.parse(line);
+        if (isClient(src)) node.receive(line);
+        if (body.type !== "broadcast") return;
+        for (const sent of bodies)
+          host.write(JSON.stringify({ src: "n0", dest: "n1", body: sent }));
+      },
+    };
+  };
+  const rows = timeline(await run("--node-count 2", "0s broadcast 0 at n0", makeNode));
+  return rows.filter(({ node }) => node === "n0 → n1").map(({ text }) => text.split(" (")[0]!);
+}
+
+describe("a message that is paired with no request", () => {
+  test.each([
+    [{ type: "ping", in_reply_to: 0 }, "ping"],
+    [{ type: "ping", in_reply_to: null }, "ping"],
+    [{ type: "ping", in_reply_to: 7 }, "reply: ping"],
+    [{ type: "ping_ok", in_reply_to: 0 }, "reply: ping_ok"],
+    [{ type: "error", code: 11, in_reply_to: null }, "reply: error 11 temporarily-unavailable"],
+    [{ type: "ping_ok" }, "ping_ok"],
+  ])("with the body %j is shown as %p", async (body, text) => {
+    expect(await rowsFor(body)).toEqual([text]);
+  });
+
+  test("shares a row only with messages that have the same label", async () => {
+    const bodies = [0, 7, null, undefined].map((id) => ({ type: "ping", in_reply_to: id }));
+    expect(await rowsFor(...bodies)).toEqual(["ping", "reply: ping"]);
+  });
+});
+
 /** Echoes "a", whatever it is sent. */
 const echo: NodeFactory = (host) => {
   const node = new Node(host);
