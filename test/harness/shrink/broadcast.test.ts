@@ -3,6 +3,7 @@ import { type Shrunk } from "../../../src/harness/shrink/shrink.ts";
 import { type NodeFactory } from "../../../src/harness/clusters/in-process/cluster.ts";
 import { formatScenario } from "../../../src/harness/run/faults/scenario.ts";
 import { makeGossipNode } from "../../cli/shrink/gossip.ts";
+import { interceptAll, reply } from "../node-programs.ts";
 import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
 const LOAD = "--seed 3 --rate 10 --time-limit 3";
@@ -14,6 +15,8 @@ const LONGER = `${LOAD} --time-limit 8`;
 const ONE_BROADCAST = "0s broadcast 0 at n0";
 const TWO_BROADCASTS = `${ONE_BROADCAST}; 0s broadcast 1 at n0`;
 const CUT = `0s cut n0 from n1; ${ONE_BROADCAST}`;
+
+const NOT_WITH_LARGE_VALUES = "The failure did not occur in reruns with values around 7 million.";
 
 function gossip(bug?: string): NodeFactory {
   return (host) => makeGossipNode(host, bug);
@@ -86,6 +89,25 @@ describe("shrinking a buggy broadcast node", () => {
     const shrunk = await shrink(args, bug);
     expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
     expect(shrunk.trial.summary.validity).not.toBe(true);
+  });
+
+  test.each([
+    ["says so if reruns with large values pass", false, NOT_WITH_LARGE_VALUES],
+    ["says nothing of reruns with large values that read a phantom 0", true, ""],
+  ])("when value 0 is repeated, %s", async (_, padsEveryValue, cause) => {
+    const makeNode: NodeFactory = (host) => {
+      const messages: unknown[] = [];
+      return interceptAll((call) => {
+        const { type, message } = call.message.body;
+        if (type === "broadcast") messages.push(message);
+        if (type === "broadcast" && (padsEveryValue || message === 0)) messages.push(0);
+        if (type === "read") reply(call, { type: "read_ok", messages });
+        else call.pass();
+      })(host);
+    };
+    const args = [..."--node-count 1 --rate 0 --seed 1 --scenario".split(" "), ONE_BROADCAST];
+    const shrunk = expectShrunk(await shrinkInProcess(args, makeNode));
+    expect([shrunk.failure.type, shrunk.cause]).toEqual(["repeated", cause]);
   });
 
   test("keeps a kill and restart if the bug is that a restarted node has no topology", async () => {
