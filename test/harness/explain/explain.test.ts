@@ -176,6 +176,63 @@ test("a prompt reply is not called late if the operation's next request timed ou
   expect(cause).toBe("");
 });
 
+/** A reply to the client. Its `in_reply_to` is the request's `msg_id` plus `idOffset`. */
+interface Reply {
+  readonly delayMs: number;
+  readonly idOffset?: number;
+  readonly body?: object;
+}
+
+/** Explains an add that n0 forwards to n1, which sends the client these replies. */
+async function explainAdd(...replies: readonly Reply[]): Promise<Explanation | undefined> {
+  const makeNode: NodeFactory = (host) => {
+    const node = new Node(host);
+    node.on("add", ({ src, body }) => {
+      node.send("n1", JSON.stringify({ type: "forward", client: src, id: body["msg_id"] }));
+    });
+    node.on("forward", ({ body: { client, id } }) => {
+      for (const { delayMs, idOffset = 0, body = { type: "add_ok" } } of replies) {
+        const sent = { ...body, in_reply_to: Number(id) + idOffset };
+        node.after(delayMs, () =>
+          host.write(JSON.stringify({ src: "n1", dest: client, body: sent })),
+        );
+      }
+    });
+    node.on("read", (request) => node.reply(request, { type: "read_ok", value: 0 }));
+    return node;
+  };
+  const args = "-w g-counter --node-count 2 --availability total";
+  return explainTrial(await run(args, '0s ask n0 {"type":"add","delta":0}', makeNode));
+}
+
+describe("when n0 forwards an add, and n1 replies to the client", () => {
+  test("a late reply is attributed to n1", async () => {
+    expect(await explainAdd({ delayMs: 5500 })).toMatchObject({
+      symptom: expect.stringMatching(/^n0's add timed out/u),
+      cause: "n1 replied after 5.5 s, when the client had already timed out.",
+    });
+  });
+
+  test("a reply with a higher in_reply_to is attributed to n1", async () => {
+    expect(await explainAdd({ delayMs: 10, idOffset: 1 })).toMatchObject({
+      symptom: expect.stringMatching(/^n0's add timed out/u),
+      cause: expect.stringMatching(
+        /^n1 sent (c\d) a reply with in_reply_to 2, but \1's request had msg_id 1,/u,
+      ),
+    });
+  });
+
+  test("neither cause is given if the add failed with an error", async () => {
+    const error = { type: "error", code: ErrorCode.temporarilyUnavailable };
+    expect(
+      await explainAdd({ delayMs: 10, idOffset: 1 }, { delayMs: 20, body: error }),
+    ).toMatchObject({
+      symptom: expect.stringMatching(/^n0 failed add with /u),
+      cause: "",
+    });
+  });
+});
+
 describe("a reply with the wrong in_reply_to", () => {
   test("is the cause of a hang", async () => {
     const node = interceptRequests("read", (call) =>
