@@ -13,15 +13,14 @@ import { completeSpec } from "../../../../../src/harness/spec.ts";
 import { checkHistory } from "../../../../../src/harness/verdict/verdict.ts";
 import { completeOptions } from "../../../../../src/harness/workloads/test-options.ts";
 import { emptyDirectory } from "../../../../support/directory.ts";
+import { startIn } from "../../../../support/test-command.ts";
 
 const directory = emptyDirectory();
 
 const OPTIONS = completeOptions({ workload: "echo", nodes: ["n0"], timeLimitSeconds: 1, seed: 1 });
 
-/** Runs an echo node that executes `code` before each reply. */
-async function run(code: string, prelude = ""): Promise<Outcome & { readonly log: string }> {
-  const runDirectory = mkdtempSync(join(directory, "run-"));
-  const path = join(runDirectory, "node.ts");
+/** Writes an echo node that executes `code` before each reply. */
+function writeNode(path: string, code: string, prelude: string): void {
   writeFileSync(
     path,
     `import { Node } from "eddy";
@@ -35,6 +34,12 @@ export function makeNode(host) {
   return node;
 }`,
   );
+}
+
+async function run(code: string, prelude = ""): Promise<Outcome & { readonly log: string }> {
+  const runDirectory = mkdtempSync(join(directory, "run-"));
+  const path = join(runDirectory, "node.ts");
+  writeNode(path, code, prelude);
   const argv = [...process.argv];
   const spec = completeSpec({
     ...OPTIONS,
@@ -75,6 +80,14 @@ test.each([
   expect({ warnings, exceptions }).toEqual({ warnings: [], exceptions: [] });
   expect(new Set(history.map(({ type }) => type))).toEqual(new Set(["invoke", "ok"]));
   expect(checkHistory(history, { ...OPTIONS, isDurable: false }).validity).toBe(true);
+});
+
+// Only the executable shows whether the CLI has loaded that module too early (see `replaceTimers`).
+test("node:timers/promises uses virtual time under `eddy test`", async () => {
+  const path = join(directory, "node.ts");
+  writeNode(path, "await promises.setTimeout(1000)", IMPORTS);
+  const args = "--virtual -w echo --node-count 1 --seed 1 --time-limit 5 --bin".split(" ");
+  expect(await startIn(directory, [...args, path]).ended).toMatchObject({ exitCode: 0 });
 });
 
 test("clocks follow virtual time, and a rerun gets the same times and random numbers", async () => {
