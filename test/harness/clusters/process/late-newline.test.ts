@@ -29,3 +29,18 @@ test.concurrent.each([
     `Node n0 wrote a message without a trailing newline:\n    ${lines.at(-1)}`,
   ]);
 });
+
+test.concurrent("a late newline does not hide another node's error reply", async () => {
+  const script = String.raw`read -r init
+    client=$(echo "$init" | sed 's/.*"src":"\([^"]*\)".*/\1/')
+    case $init in
+      *'"node_id":"n0"'*) printf %s "$0" ;;
+      *) sleep 1.5; printf "$1\n" "$client" ;;
+    esac
+    sleep 60`;
+  const error = '{"src":"n1","dest":"%s","body":{"type":"error","code":10,"in_reply_to":1}}';
+  const launch = fixedLaunch({ command: ["sh", "-c", script, PING, error], logDir: directory });
+  const spec = parseSpec("-w echo --node-count 2");
+  const { outcome } = await runTrial(spec, processBackend(launch));
+  expect(outcome.violations).toMatchObject([{ kind: "no-answer", node: "n1", reply: "error" }]);
+});
