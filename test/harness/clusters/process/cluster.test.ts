@@ -319,9 +319,12 @@ describe("a line without a newline", () => {
   const LATE_MS = 1300;
 
   test("is reported when the grace period is over", async () => {
+    const startMs = performance.now();
     await startStalled(MESSAGE);
     await until(() => violations.length > 0);
     expect(violations).toEqual([MISSING]);
+    // A busy machine can only make this longer.
+    expect(performance.now() - startMs).toBeGreaterThan(3900);
   });
 
   test.each([
