@@ -12,10 +12,11 @@
  * `simulate` runs a complete Maelstrom test in virtual time, with clients, network faults and a
  * checker. It is deterministic: the same options and seed produce the same run.
  *
- *     const { lostValues, p99 } = await simulate(
+ *     const { problems, p99 } = await simulate(
  *       { nodes: nodeNames(25), latencyMs: 100, rate: 100, faults: ["partition"], seed: 7 },
  *       (host) => makeNode(host),
  *     );
+ *     expect(problems).toEqual([]);
  *
  * `defineWorkload` describes a workload of your own, for `eddy test -w FILE`.
  *

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.ts";
 import { FAULTS } from "../../src/harness/run/faults/kinds.ts";
 import { parseScenario } from "../../src/harness/run/faults/scenario.ts";
 import { toEdnLine } from "../../src/harness/history/history.ts";
@@ -12,8 +13,9 @@ import { engine as browser } from "../../src/harness/run/engine.browser.ts";
 import { engine as bun } from "../../src/harness/run/engine.bun.ts";
 import { simulateOracle } from "./oracle.ts";
 import { simulate } from "../../src/harness/simulate.ts";
+import { Node } from "../../src/node/node.ts";
 import { runVirtual } from "../support/runs.ts";
-import { strategyNode, interceptAll, interceptRequests } from "./node-programs.ts";
+import { strategyNode, interceptAll, interceptRequests, reply } from "./node-programs.ts";
 
 const LARGE: Partial<TestOptions> = {
   nodes: nodeNames(25),
@@ -148,6 +150,55 @@ test("simulate throws on a protocol violation instead of returning misleading me
     pass();
   });
   await expect(simulate({ timeLimitSeconds: 1 }, broken)).rejects.toThrow("invalid JSON");
+});
+
+const throwsOnAdd: NodeFactory = (host) => {
+  const node = new Node(host);
+  node.on("add", () => {
+    throw new Error("oops");
+  });
+  node.on("read", (request) => node.reply(request, { type: "read_ok", value: [] }));
+  return node;
+};
+
+describe("problems", () => {
+  const SHORT = { nodes: nodeNames(3), rate: 20, timeLimitSeconds: 2, seed: 1 };
+
+  test("is empty for a correct node", async () => {
+    expect((await simulate(SHORT, strategyNode("relay"))).problems).toEqual([]);
+  });
+
+  test("has the reasons of an invalid run, even if nothing is lost, and names no log file", async () => {
+    const { problems, lostValues } = await simulate({ ...SHORT, workload: "g-set" }, throwsOnAdd);
+    expect(lostValues).toEqual([]);
+    expect(problems).toEqual([
+      "n0, n1 and n2 logged an exception: Error: oops",
+      expect.stringContaining("no add succeeded"),
+    ]);
+  });
+
+  test("starts with the headline if that adds to the reasons", async () => {
+    const inventing = interceptRequests("read", (call) => {
+      reply(call, { type: "read_ok", messages: [-1, 0] });
+    });
+    const scenario = parseScenario("0s broadcast 0 at n0", SHORT.nodes);
+    expect((await simulate({ ...SHORT, rate: 0, scenario }, inventing)).problems).toEqual([
+      expect.stringMatching(/^Invalid: Maelstrom would report valid/),
+      "1 value read but never broadcast: -1",
+    ]);
+  });
+
+  test("says why a verdict is unknown", async () => {
+    const { problems } = await simulate({ ...SHORT, rate: 0 }, strategyNode("relay"));
+    expect(problems).toEqual([expect.stringMatching(/^Unknown: no value became stable/)]);
+  });
+
+  test("says only that an aborted run has no verdict", async () => {
+    const { problems } = await simulate(SHORT, strategyNode("relay"), {
+      signal: AbortSignal.abort(),
+    });
+    expect(problems).toEqual(["The test was interrupted, so there is no verdict."]);
+  });
 });
 
 test("metrics agree with the history and the network counts", async () => {
