@@ -317,7 +317,9 @@ function wakingLate(host: Host): Node {
 
 test("a search counts the suspects that it dismisses, and those that it skips", async () => {
   const pool = inProcessPool(() => wakingLate);
-  const { text, json, suspectCount: count } = await search(`${IDS} --test-count 30`, pool);
+  // A false alarm excuses no run with less latency. With more runs, a full backlog causes skips too.
+  const args = `${IDS} --latency 0 --test-count 20`;
+  const { text, json, suspectCount: count } = await search(args, pool);
   expect(text).toMatch(
     new RegExp(
       `Dismissed ${count} suspected failures \\(hang ×${count}\\), \\d+ without a rerun`,
