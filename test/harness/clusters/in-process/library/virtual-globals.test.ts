@@ -13,7 +13,7 @@ import { completeSpec } from "../../../../../src/harness/spec.ts";
 import { checkHistory } from "../../../../../src/harness/verdict/verdict.ts";
 import { completeOptions } from "../../../../../src/harness/workloads/test-options.ts";
 import { emptyDirectory } from "../../../../support/directory.ts";
-import { startIn } from "../../../../support/test-command.ts";
+import { type Run, startIn } from "../../../../support/test-command.ts";
 
 const directory = emptyDirectory();
 
@@ -88,6 +88,38 @@ test("node:timers/promises uses virtual time under `eddy test`", async () => {
   writeNode(path, "await promises.setTimeout(1000)", IMPORTS);
   const args = "--virtual -w echo --node-count 1 --seed 1 --time-limit 5 --bin".split(" ");
   expect(await startIn(directory, [...args, path]).ended).toMatchObject({ exitCode: 0 });
+});
+
+/** Runs `eddy test --virtual` on node.ts, with an echo workload whose file starts with `prelude`. */
+function testWithWorkload(prelude: string): Run["ended"] {
+  const path = join(directory, "workload.ts");
+  writeFileSync(
+    path,
+    `${prelude}
+export default {
+  name: "ping",
+  generate: () => ({ type: "echo", echo: 1 }),
+  model: { initial: 0, step: (state) => ({ state, reply: { type: "echo_ok", echo: 1 } }) },
+};`,
+  );
+  const args = "--virtual --node-count 1 --seed 1 --time-limit 5".split(" ");
+  return startIn(directory, [...args, "-w", path, "--bin", join(directory, "node.ts")]).ended;
+}
+
+test.each(["node:timers/promises", "./node.ts"])(
+  "node:timers/promises uses virtual time although the workload imports %s",
+  async (name) => {
+    writeNode(join(directory, "node.ts"), "await promises.setTimeout(1000)", IMPORTS);
+    expect(await testWithWorkload(`import "${name}";`)).toMatchObject({ exitCode: 0 });
+  },
+);
+
+test("a workload's own Math.random and Date.now do not override a node's", async () => {
+  const code = `if (Math.random() === 2 || Date.now() === 2) throw new Error("overridden")`;
+  writeNode(join(directory, "node.ts"), code, "");
+  expect(await testWithWorkload("Math.random = Date.now = () => 2;")).toMatchObject({
+    exitCode: 0,
+  });
 });
 
 test("clocks follow virtual time, and a rerun gets the same times and random numbers", async () => {
