@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { symlinkSync } from "node:fs";
 import { openPool } from "../../../src/harness/pool/pool.ts";
 import { emptyDirectory, writeFiles } from "../../support/directory.ts";
 import { executable } from "../../support/executable.ts";
@@ -39,6 +40,17 @@ test("a queued run never starts if it is aborted while it waits", async () => {
   expect(await Promise.all(runs)).toEqual([undefined, undefined]);
   await pool[Symbol.asyncDispose]();
   expect(startCount).toBe(1);
+});
+
+describe("a node that both clocks run as a process", () => {
+  const directory = emptyDirectory();
+
+  test("gets its warning once", async () => {
+    symlinkSync(executable(), `${directory}/link`);
+    const args = ["--bin", `${directory}/link`, "--time-limit", "0", "--test-count", "1"];
+    const { errors } = await runCommand("fuzz", "-w", "echo", "--node-count", "1", ...args);
+    expect(errors.match(/is a symlink/gu)).toHaveLength(1);
+  });
 });
 
 test("a cluster that is too large for one process per node stays in virtual time", async () => {
