@@ -354,6 +354,30 @@ describe("a line without a newline", () => {
     expect(violations).toEqual([MISSING]);
   });
 
+  test("is not reported if its newline arrived while the harness was suspended", async () => {
+    const nodes = await startStalled(MESSAGE);
+    // Block in an IO callback, so that the overdue timers fire before the pipe is next read.
+    await Bun.spawn(["sleep", "0.01"]).exited;
+    nodes.write("n1", "go");
+    const runEnded = new Promise((resolve) => {
+      setTimeout(() => resolve(nodes.reportLateNewlines()), LATE_MS - 100);
+    });
+    Bun.sleepSync(LATE_MS);
+    await runEnded;
+    expect(violations).toEqual([]);
+    await until(() => stdoutLines.length > 0);
+  });
+
+  test("is reported at the end of a run on a node other than the first", async () => {
+    const nodes = startScript(`read -r go; printf '${MESSAGE}'; sleep 60`);
+    nodes.start("n2");
+    nodes.write("n2", "go");
+    await until(() => nodes.lastLines("n2").length > 0);
+    await Bun.sleep(LATE_MS);
+    nodes.reportLateNewlines();
+    expect(violations).toEqual([MISSING.replace("Node n1", "Node n2")]);
+  });
+
   test("is not reported if the message is incomplete", async () => {
     const nodes = await startStalled('{"src":', '"n1"}\n');
     await Bun.sleep(LATE_MS);
