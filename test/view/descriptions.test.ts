@@ -11,6 +11,7 @@ import { describeCluster, describeNode, describeTrace } from "../../src/view/run
 import { makeRunView } from "../../src/view/run/run.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
+import { exchange } from "./exchange.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
 
@@ -142,6 +143,22 @@ test("computeMessageUsage counts replies separately from their requests", async 
   expect(requests).toMatchObject({ type: "broadcast", isReply: false, empty: 0 });
   expect(replies).toMatchObject({ type: "broadcast_ok", isReply: true, count, empty: count });
   expect(others).toEqual([]);
+});
+
+test.each([
+  [{ type: "gossip", msg_id: 0 }, false],
+  [{ type: "error", msg_id: 0 }, true],
+  [{ type: "ack" }, true],
+])("with an in_reply_to of 0, %j counts as a reply: %p", async (body, isReply) => {
+  const { record } = await recordRun(GRID, "relay");
+  const events = exchange([
+    ["n0", "n1", { type: "sync", msg_id: 0 }],
+    ["n1", "n0", { ...body, in_reply_to: 0 }],
+  ]);
+  expect(computeMessageUsage(makeRunView(record, readEvents(events)))).toMatchObject([
+    { type: "sync", isReply: false },
+    { type: body.type, isReply },
+  ]);
 });
 
 test("the messages-per-operation metric comes from the verdict, not from the recorded messages", async () => {

@@ -45,6 +45,16 @@ test("pairs a client's request with a reply from another node, as the client doe
   expect(pair(["c1", "n0", { msg_id: 1 }], ["n1", "c1", { in_reply_to: 1 }])).toEqual([[0, 1]]);
 });
 
+test.each<[string, Sent[2], number[][]]>([
+  ["is not a reply if its msg_id is 0 too", { type: "gossip", msg_id: 0 }, [[0], [1]]],
+  ["is a reply if its type says so", { type: "gossip_ok", msg_id: 0 }, [[0, 1]]],
+  ["is a reply if it has no msg_id", { type: "ack" }, [[0, 1]]],
+  ["is a reply if it has an ID of its own", { type: "ack", msg_id: 1 }, [[0, 1]]],
+])("a message with an in_reply_to of 0 %s", (_, content, expected) => {
+  const first: Sent = ["n0", "n1", { type: "gossip", msg_id: 0 }];
+  expect(pair(first, ["n1", "n0", { ...content, in_reply_to: 0 }])).toEqual(expected);
+});
+
 describe("a client's request", () => {
   const ASKED: Sent = ["c1", "n0", { msg_id: 1 }];
   const FORWARDED: Sent = ["c1", "n1", { msg_id: 1 }];
