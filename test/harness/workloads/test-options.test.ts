@@ -17,6 +17,11 @@ test("fills in Maelstrom's defaults, with one worker per node", () => {
   expect(completeOptions({ nodes, concurrency: 7 }).concurrency).toBe(7);
 });
 
+test("an option that is undefined has its default", () => {
+  const unset = Object.fromEntries(Object.keys(DEFAULT_OPTIONS).map((name) => [name, undefined]));
+  expect(completeOptions(unset)).toEqual(DEFAULT_OPTIONS);
+});
+
 test("rejects an unknown option or workload from an untyped caller", () => {
   const badOption: object = { timeLimit: 5 };
   expect(() => completeOptions(badOption)).toThrow("Unknown option: timeLimit");
