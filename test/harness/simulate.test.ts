@@ -161,9 +161,9 @@ const throwsOnAdd: NodeFactory = (host) => {
   return node;
 };
 
-describe("problems", () => {
-  const SHORT = { nodes: nodeNames(3), rate: 20, timeLimitSeconds: 2, seed: 1 };
+const SHORT = { nodes: nodeNames(3), rate: 20, timeLimitSeconds: 2, seed: 1 };
 
+describe("problems", () => {
   test("is empty for a correct node", async () => {
     expect((await simulate(SHORT, strategyNode("relay"))).problems).toEqual([]);
   });
@@ -198,6 +198,47 @@ describe("problems", () => {
       signal: AbortSignal.abort(),
     });
     expect(problems).toEqual(["The test was interrupted, so there is no verdict."]);
+  });
+});
+
+/** Runs `relay`, which never resends. The options are untyped, as a JavaScript caller's are. */
+async function runRelay(options: object): Promise<{ isValid: boolean; warnings: string[] }> {
+  const warnings: string[] = [];
+  const { problems } = await simulate({ ...SHORT, ...options }, strategyNode("relay"), {
+    onWarning: (text) => void warnings.push(text),
+  });
+  return { isValid: problems.length === 0, warnings };
+}
+
+describe("warnings", () => {
+  test("name an unknown fault, but not a known one", async () => {
+    expect(await runRelay({ faults: ["duplicate", "partitions"] })).toEqual({
+      isValid: true,
+      warnings: [expect.stringContaining('ignores the fault "partitions"')],
+    });
+  });
+
+  test.each([[[]], [[false]], [[""]], [""]])("are absent if faults is %j", async (faults) => {
+    expect(await runRelay({ faults })).toEqual({ isValid: true, warnings: [] });
+  });
+
+  test("name a node that ends a valid run without a value, unless it has time to recover", async () => {
+    // A value is lost only if the last read lacks it, and with this seed that read has it.
+    const scenario = parseScenario("0s broadcast 0 at n0; 2s broadcast 1 at n2", SHORT.nodes);
+    const slow = { rate: 0, latencyMs: 500, scenario };
+    expect(await runRelay({ ...slow, recoverySeconds: 0 })).toEqual({
+      isValid: true,
+      warnings: [expect.stringMatching(/n1 ended without value 1.*raise recoverySeconds/u)],
+    });
+    expect(await runRelay({ ...slow, recoverySeconds: 5 })).toEqual({
+      isValid: true,
+      warnings: [],
+    });
+  });
+
+  test("do not repeat the missing values of an invalid run", async () => {
+    const scenario = parseScenario("0s isolate n0", SHORT.nodes);
+    expect(await runRelay({ scenario })).toEqual({ isValid: false, warnings: [] });
   });
 });
 
