@@ -125,3 +125,27 @@ test("a replacement that is installed during the simulation is kept", async () =
     Reflect.set(Bun, "sleep", sleep);
   }
 });
+
+// Bun 1.2 has no DisposableStack.
+test.each<[string, object]>([
+  ["DisposableStack", globalThis],
+  ["setTimeout", globalThis],
+  ["setInterval", globalThis],
+  ["sleep", Bun],
+])("simulate works without %s, and does not put it back", async (name, owner) => {
+  const original: unknown = Reflect.get(owner, name);
+  Reflect.set(owner, name, undefined);
+  try {
+    expect((await simulate(OPTIONS, CORRECT)).problems).toEqual([]);
+    expect(Reflect.get(owner, name)).toBeUndefined();
+  } finally {
+    Reflect.set(owner, name, original);
+  }
+});
+
+test("onWarning gets the warning in place of console.warn", async () => {
+  const onWarning = mock();
+  await simulate(OPTIONS, onStart(startTimeout), { onWarning });
+  expect(onWarning.mock.calls).toEqual([[expect.stringContaining("cannot advance setTimeout")]]);
+  expect(warnings).toEqual([]);
+});
