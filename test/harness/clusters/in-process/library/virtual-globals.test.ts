@@ -68,6 +68,7 @@ test.each([
   "await promises.setTimeout(10); await promises.setImmediate(); await promises.scheduler.wait(1)",
   "for await (const _ of promises.setInterval(10)) break",
   "await promisify(setTimeout)(10)",
+  "await promisify(timers.setTimeout)(10); await promisify(setImmediate)()",
   "await after((done) => AbortSignal.timeout(10).addEventListener('abort', done))",
   "await after((done) => setTimeout(done, 10).refresh().unref())",
   "clearTimeout(null); clearInterval(undefined); clearTimeout(0); clearImmediate(null)",
@@ -120,6 +121,27 @@ test("a workload's own Math.random and Date.now do not override a node's", async
   expect(await testWithWorkload("Math.random = Date.now = () => 2;")).toMatchObject({
     exitCode: 0,
   });
+});
+
+test("a workload's own timers do not override a node's", async () => {
+  const code = `await Bun.sleep(10); await after(setTimeout); await after(timers.setImmediate);
+    await promises.setTimeout(10); await promisify(setTimeout)(10)`;
+  writeNode(join(directory, "node.ts"), code, IMPORTS);
+  const prelude = `Bun.sleep = () => new Promise(() => {});
+    globalThis.setTimeout = require("node:timers").setImmediate = () => {};`;
+  expect(await testWithWorkload(prelude)).toMatchObject({ exitCode: 0 });
+});
+
+test.each([
+  ["works on node:timers", "void promisify(timers.setTimeout)(1)"],
+  [
+    "honours a signal",
+    `promisify(setImmediate)(0, { signal: AbortSignal.abort() }).then(fail, () => {});
+    promisify(setTimeout)(0, 0, { signal: AbortSignal.abort() }).then(fail, () => {})`,
+  ],
+])("in a workload, promisify %s", async (_, code) => {
+  writeNode(join(directory, "node.ts"), "", "");
+  expect(await testWithWorkload(`${IMPORTS}\n${code};`)).toMatchObject({ exitCode: 0 });
 });
 
 test("clocks follow virtual time, and a rerun gets the same times and random numbers", async () => {
