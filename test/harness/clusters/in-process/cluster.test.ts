@@ -95,6 +95,13 @@ describe("a simulated node", () => {
     expect(sim.events).toEqual(["0 n1 logged info hello"]);
   });
 
+  test("accepts a log call that lacks a level, as a real process does", () => {
+    const sim = new TestCluster();
+    // @ts-expect-error: Bun runs this although it does not type-check.
+    sim.hosts[0]?.log("hello");
+    expect(sim.events).toEqual([expect.stringContaining("n1 logged hello")]);
+  });
+
   test("queues input while paused, and on resuming handles that input before running timers", () => {
     const sim = new TestCluster();
     sim.hosts[0]?.wakeAt(10);
