@@ -126,6 +126,22 @@ describe("loadProgram's error message includes an example of makeNode", () => {
 });
 
 test.each([
+  ["await Bun.sleep(1);", "uses top-level await, so"],
+  [
+    'if (import.meta.main) throw new Error("oh\\nno");',
+    "threw an error in its main block (oh), and",
+  ],
+])("a program that starts with %s gets the warning that it %s", async (start, cause) => {
+  const path = write(
+    "node.ts",
+    `import { Node } from "eddy";\n${start}\nexport const makeNode = (host) => new Node(host);`,
+  );
+  const warnings: string[] = [];
+  await loadProgram(path, LIBRARY, (text) => void warnings.push(text));
+  expect(warnings).toEqual([expect.stringContaining(`${path} ${cause}`)]);
+});
+
+test.each([
   ["a syntax error", "makeNode = = 1;", /cannot import \S+:\n[^]*node\.ts:1:12$/],
   [
     "an exception",
