@@ -63,6 +63,25 @@ describe("eddy check", () => {
     );
   });
 
+  test.each([
+    ["throw+: {:type :rpc-error, :code 13}", "no add succeeded"],
+    ["Client read timeout", "possible hang"],
+    ["Malformed RPC response. This is malformed because: no type See doc/", "malformed reply"],
+  ])("a g-set add that ends in the exception '%s' has the headline '%s'", async (text, title) => {
+    const path = `${directory}/exception.edn`;
+    const exception = `:exception {:via [{:message "${text}"}]}, :error "indeterminate: ${text}"`;
+    writeFileSync(
+      path,
+      `{:index 0, :time 0, :type :invoke, :process 0, :f :add, :value 0}
+{:index 1, :time 1, :type :info, :process 0, :f :add, :value 0, ${exception}}
+{:index 2, :time 2, :type :invoke, :process 1, :f :read, :value nil}
+{:index 3, :time 3, :type :ok, :process 1, :f :read, :value []}`,
+    );
+    const { exitCode, output } = await run("check", "-w", "g-set", path);
+    expect(exitCode).toBe(1);
+    expect(output).toStartWith(`Invalid: ${title}.`);
+  });
+
   test("prints a summary, and with --edn also prints the full results before it", async () => {
     const path = writeHistory("valid", "0");
     expect(await run("check", path)).toEqual({ exitCode: 0, output: SUMMARY, errors: "" });
