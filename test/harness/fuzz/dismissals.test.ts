@@ -40,6 +40,15 @@ test.each([
   expect(dismissals.trySkip(hang(ms))).toBe(isSkipped);
 });
 
+test("each false alarm doubles the number of suspects to skip, up to a limit", () => {
+  const dismissals = new Dismissals();
+  const counts = Array.from({ length: 7 }, () => {
+    dismissals.record(hang(0), "cleared");
+    return Array.from({ length: 100 }).filter(() => dismissals.trySkip(hang(0))).length;
+  });
+  expect(counts).toEqual([1, 2, 4, 8, 16, 32, 32]);
+});
+
 test("a suspect with less latency is not counted as skipped, and uses up no skip", () => {
   const dismissals = afterFalseAlarms(hang(300));
   expect([2, 300, 300].map((ms) => dismissals.trySkip(hang(ms)))).toEqual([false, true, false]);

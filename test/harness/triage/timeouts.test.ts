@@ -329,6 +329,26 @@ test("a search counts the suspects that it dismisses, and those that it skips", 
   expect(json).toMatchObject({ fuzz: { "dismissed-count": count } });
 });
 
+test.each([
+  ["skips suspects while the latency rises", 1, true],
+  ["skips no suspect while the latency falls", -1, false],
+])("after false alarms, a search %s", async (_, stepMs, skips) => {
+  const pool = inProcessPool(() => wakingLate);
+  let latencyMs = 30;
+  const ramp: Pool = {
+    ...pool,
+    run: (spec, signal, options) =>
+      pool.run(
+        options?.onStart ? { ...spec, latencyMs: (latencyMs += stepMs) } : spec,
+        signal,
+        options,
+      ),
+  };
+  const { dismissals } = await search(`${IDS} --latency 0 --test-count 20`, ramp);
+  expect(dismissals.length).toBeGreaterThan(1);
+  expect(dismissals.some(({ wasSkipped }) => wasSkipped)).toBe(skips);
+});
+
 test("a search goes on to a run's lost request after dismissing its silence", async () => {
   const pool = inProcessPool(() => losesLast);
   const scenario = ["--scenario", `${GENERATE}; ${GENERATE}`];
