@@ -128,7 +128,8 @@ test("a workload's own timers do not override a node's", async () => {
     await promises.setTimeout(10); await promisify(setTimeout)(10)`;
   writeNode(join(directory, "node.ts"), code, IMPORTS);
   const prelude = `Bun.sleep = () => new Promise(() => {});
-    globalThis.setTimeout = require("node:timers").setImmediate = () => {};`;
+    globalThis.setTimeout = require("node:timers").setImmediate = () => {};
+    require("node:timers/promises");`;
   expect(await testWithWorkload(prelude)).toMatchObject({ exitCode: 0 });
 });
 
