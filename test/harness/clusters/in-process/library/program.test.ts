@@ -141,6 +141,18 @@ test.each([
   expect(warnings).toEqual([expect.stringContaining(`${path} ${cause}`)]);
 });
 
+// A CommonJS program is the usual case, but whether its copies have exports depends on Bun's version.
+test("a program whose copies have no makeNode gets a warning that claims no error", async () => {
+  const path = write(
+    "node.ts",
+    `import { Node } from "eddy";
+    export const makeNode = import.meta.main ? undefined : (host) => new Node(host);`,
+  );
+  const warnings: string[] = [];
+  await loadProgram(path, LIBRARY, (text) => void warnings.push(text));
+  expect(warnings).toEqual([expect.stringContaining(`${path} cannot be loaded once per node, so`)]);
+});
+
 test.each([
   ["a syntax error", "makeNode = = 1;", /cannot import \S+:\n[^]*node\.ts:1:12$/],
   [
