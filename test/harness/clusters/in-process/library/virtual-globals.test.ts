@@ -133,6 +133,12 @@ test("a workload's own timers do not override a node's", async () => {
   expect(await testWithWorkload(prelude)).toMatchObject({ exitCode: 0 });
 });
 
+test("a workload's change to node:timers/promises does not reach a node's promisify", async () => {
+  writeNode(join(directory, "node.ts"), "await promisify(setTimeout)(10)", IMPORTS);
+  const prelude = 'require("node:timers/promises").setTimeout = () => new Promise(() => {});';
+  expect(await testWithWorkload(prelude)).toMatchObject({ exitCode: 0 });
+});
+
 test.each([
   ["works on node:timers", "void promisify(timers.setTimeout)(1)"],
   [
