@@ -3,11 +3,12 @@
  * any writes that have not been fsynced.
  */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { FAULTS } from "../../src/harness/run/faults/kinds.ts";
 import { nodeNames, type TestOptions } from "../../src/harness/workloads/test-options.ts";
 import { simulate } from "../../src/harness/simulate.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
+import { DURABLE_STRATEGIES, expectRecovery } from "./all-faults.ts";
 
 const BASE_OPTIONS: Partial<TestOptions> = {
   nodes: nodeNames(5),
@@ -41,7 +42,7 @@ async function countLost(
 
 const KILL_ALL: Partial<TestOptions> = { faults: ["kill"], killGroups: ["all"] };
 
-test.each(["tree", "direct", "retry", "resend"] as const)(
+test.each(DURABLE_STRATEGIES)(
   "%s loses nothing when all nodes are repeatedly killed at once",
   async (strategy) => expect(await countLost(strategy, KILL_ALL)).toBe(0),
 );
@@ -51,5 +52,12 @@ test("without disks, values are lost when all nodes are repeatedly killed at onc
 });
 
 test.each(["tree", "direct"] as const)("%s loses nothing under all faults", async (strategy) => {
-  expect(await countLost(strategy, { faults: FAULTS, recoverySeconds: 30 })).toBe(0);
+  expect(await countLost(strategy, { faults: FAULTS })).toBe(0);
+});
+
+describe.each(DURABLE_STRATEGIES)("%s", (strategy) => {
+  // With these seeds, `direct` needs its sync after a restart: the random syncs come too late.
+  test.each([10, 13])("recovers from all faults in the default period, with seed %d", (seed) =>
+    expectRecovery(strategy, seed),
+  );
 });

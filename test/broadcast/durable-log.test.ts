@@ -112,6 +112,34 @@ test("a restarted node forwards its restored values again", () => {
   expect(boot(disk, "flood").host.lines).toContainEqual(expect.stringContaining('"message":7'));
 });
 
+describe("a restarted `direct` node", () => {
+  test.each([
+    ["its own", line("c1", { type: "broadcast", message: 7, msg_id: 1 })],
+    ["a peer's", push([["n2", 5, 0, [7]]])],
+  ])("syncs with every peer right after init_ok if it restored %s value", (_, input) => {
+    const disk: string[] = [];
+    boot(disk, "direct").node.receive(input);
+    expect(takeMessages(boot(disk, "direct").host)).toMatchObject([
+      { body: { type: "init_ok" } },
+      { dest: "n2", body: { type: "push", ask: true } },
+      { dest: "n3", body: { type: "push", ask: true } },
+    ]);
+  });
+
+  test.each([
+    ["an empty disk", []],
+    ["no disk", undefined],
+  ])("with %s sends nothing before its first message, and starts no sync then", (_, disk) => {
+    const idle = boot(disk, "direct");
+    idle.host.pass(60_000, idle.node);
+    expect(takeMessages(idle.host)).toMatchObject([{ body: { type: "init_ok" } }]);
+    // Start again, because a random sync is due by now.
+    const { host, node } = boot(disk, "direct");
+    node.receive(topology([]));
+    expect(takeMessages(host).map(({ body }) => body["type"])).toEqual(["init_ok", "topology_ok"]);
+  });
+});
+
 test("a node without a disk restarts with no values", () => {
   const { node } = boot(undefined);
   for (const input of LINES) node.receive(input);
