@@ -121,6 +121,12 @@ describe("the cause of a wrong counter total", () => {
       expect(explainTotal([1, 2], 0, [write("n1", stored)], read("n0"))).toBeUndefined();
     },
   );
+
+  test("comes with the advice to wait for write_ok if it is a stale read", () => {
+    expect(explainTotal([1], 0, [write("n1", 1)], read("n0"))?.text).toEndWith(
+      "write a unique value and wait for write_ok.",
+    );
+  });
 });
 
 test.each([
