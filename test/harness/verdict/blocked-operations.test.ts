@@ -31,7 +31,7 @@ test.each(["pause --seed 108", "kill --seed 102"])(
   },
 );
 
-test.each([1, 2, 3, 4, 5])(
+test.each(Array.from({ length: 30 }, (_, index) => index + 1))(
   "short pauses do not excuse a node that ignores broadcasts, with seed %d",
   async (seed) => {
     const options = `--virtual --nemesis pause --nemesis-interval 1 --time-limit 10 --seed ${seed}`;
