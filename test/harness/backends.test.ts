@@ -88,6 +88,15 @@ test("writes an unhandled rejection to the log of the node that caused it", asyn
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 
+test("quotes an unhandled rejection before an earlier error reply to a peer", async () => {
+  const path = writeEcho(`node.rpc("n1", { type: "gone" }).catch(() => {});
+    void Promise.reject(new RangeError("too far"));`);
+  const { output } = await startIn(directory, [...ECHO, path]).ended;
+  expect(output.replaceAll(/\s+/gu, " ")).toMatch(
+    /logged an exception .* too far - n1 replied to a peer with error 10/u,
+  );
+});
+
 test("nothing that a program writes to stdout reaches the output of --json", async () => {
   const path = writeEcho(`if (request.body.msg_id === 1) {
     writeSync(1, "a");

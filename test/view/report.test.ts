@@ -318,6 +318,25 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await more.textContent()).toBe("and 4 more");
   });
 
+  test("an error reply that contains markup is quoted as text", async () => {
+    const exceptions = [
+      { reason: MARKUP, nodes: ["n0"], timeMs: 0, isUntraced: true, errorCode: 13 },
+    ];
+    const history = parseShorthand("0 does broadcast 0\n0 does read []");
+    const verdict = checkHistory(history, { workload: "broadcast", exceptions });
+    const summary = summarizeVerdict(verdict);
+    const target = join(directory, "error-reply.html");
+    writeFileSync(
+      target,
+      renderReport(toRunRecord("a run", { run: RUN, history, verdict, summary })),
+    );
+    const page = await open(target);
+    expect(await page.locator(".verdict pre").allTextContents()).toContain(
+      `n0 replied to a peer with error 13 (crash): ${MARKUP}`,
+    );
+    expect(await page.locator("img").count()).toBe(0);
+  });
+
   test("renders a counter history that has no journal, node names or values", async () => {
     const history = parseShorthand(
       "0 invoke add 4 \n 0 ok add 4 \n 0 invoke read nil \n 0 ok read 4",

@@ -34,7 +34,7 @@ export interface Outcome extends ServiceUse {
   /** The nodes that exited or were muted. Undefined if there are none. */
   readonly failedNodes?: readonly string[] | undefined;
   readonly warnings: readonly Readonly<Warning>[];
-  /** Exceptions that nodes logged without exiting. The most likely root cause comes first. */
+  /** Errors that nodes logged or sent to peers. The most likely root cause comes first. */
   readonly exceptions: readonly LoggedException[];
   /** The duration of the whole test, in real or virtual time. */
   readonly durationMs: number;

@@ -5,7 +5,7 @@ import { completeOptions, type TestOptions } from "../../../src/harness/workload
 import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { scriptedSpec } from "../../support/spec.ts";
-import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
+import { interceptRequests, nodeThatWrites, reply } from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const defaults = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
@@ -61,4 +61,23 @@ test.each([
   });
   expect(history[0]?.type).toBe("invoke");
   expect<readonly string[]>(warnings.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each([
+  ["a peer", "n2", [{ nodes: ["n1"], errorCode: 13, reason: "bad" }]],
+  ["a service", "lin-kv", []],
+  ["the sender itself", "n1", []],
+])("an error reply to %s (%s) gives the exceptions %j", async (_, dest, expected) => {
+  const body = { type: "error", in_reply_to: 999, code: 13, text: "bad" };
+  const { end, exceptions } = await run(nodeThatWrites(JSON.stringify({ src: "n1", dest, body })));
+  expect(end).toBe("complete");
+  expect(exceptions).toMatchObject(expected);
+});
+
+test("an error reply to a client gives no exception", async () => {
+  const { history, exceptions } = await run(
+    interceptRequests("broadcast", (call) => reply(call, { type: "error", code: 13, text: "bad" })),
+  );
+  expect(history.some(({ type }) => type === "info")).toBe(true);
+  expect(exceptions).toEqual([]);
 });

@@ -33,6 +33,16 @@ function runJson(judgedWith: StoredRun["judgedWith"]): string {
   return formatRun({ ...RUN, judgedWith });
 }
 
+test("an exception that 0.7.13 stored, without `isUntraced`, is still the first reason", async () => {
+  const exceptions = [{ reason: "KeyError: 7", nodes: ["n0"], timeMs: 5 }];
+  const directory = makeDirectory({
+    "history.edn": await Bun.file(join(recordedPath("tree2-7-faulty"), "history.edn")).bytes(),
+    "run.json": runJson({ exceptions }),
+  });
+  const { summary } = await checkFile(directory);
+  expect(summary.reasons[0]?.text).toMatch(/^n0 logged an exception.*: KeyError: 7$/u);
+});
+
 test("explains why the history is missing if the test ran with --history none", async () => {
   const run = formatRun({ ...RUN, settings: [["history", "none"]] });
   const directory = makeDirectory({ "run.json": run });

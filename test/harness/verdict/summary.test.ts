@@ -351,6 +351,18 @@ describe("reasons and caveats", () => {
     expect(valid).toMatchObject({ reasons: [], caveats: [text] });
   });
 
+  test("quotes an error without a stack trace as a caveat, even in an invalid run", () => {
+    const exceptions = [
+      { reason: "KeyError: 7", nodes: ["n0"], timeMs: 5 },
+      { reason: "bad", nodes: ["n1"], timeMs: 1, isUntraced: true },
+    ];
+    const verdict = history().broadcast(0).read().check({ exceptions });
+    expect(summarizeVerdict(verdict)).toMatchObject({
+      reasons: [{ text: "n0 logged an exception (node-logs/n0.log): KeyError: 7" }, {}],
+      caveats: ["n1 logged an error (node-logs/n1.log): bad"],
+    });
+  });
+
   test("names a type of operation that never succeeded", () => {
     const verdict = history().broadcast(0).fail("read").check();
     expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
