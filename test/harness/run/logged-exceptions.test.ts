@@ -116,6 +116,11 @@ describe("a log", () => {
     expect(quote({ n0: [line, "after"] })).toEqual([]);
   });
 
+  test("does not have its next entry quoted if a Go handler's error is empty", () => {
+    const log = goFailure("") + goLine("Sent {}");
+    expect(quote({ n0: [log, error(undefined)] })).toEqual([REPLIED]);
+  });
+
   test("keeps the excerpt of a later crash, which starts at the panic or shows the last lines", () => {
     const rest = Array.from({ length: 100 }, (_, index) => goLine(`Sent ${index}`));
     const errors = [...goFailure("bad").split("\n"), goLine("callback error: bad")];
