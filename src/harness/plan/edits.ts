@@ -129,6 +129,12 @@ export function keepNodes(plan: Plan, kept: readonly string[], others: "drop" | 
   return withNodes(withSteps(plan, { operations, faults }), nodes);
 }
 
+/** The same plan on n0, n1, … */
+export function renumberNodes(plan: Plan): Plan {
+  const { nodes, concurrency } = plan.options;
+  return nodes[0] === "n0" ? plan : withOptions(keepNodes(plan, nodes, "drop"), { concurrency });
+}
+
 export function withNodes(plan: Plan, nodes: readonly string[]): Plan {
   // Even in a one-node cluster, the node might forget a value that it has already returned.
   // Detecting that takes two final reads. Each client makes only one final read, so a one-node plan

@@ -16,7 +16,7 @@ import {
   type Evidence,
   type FailedAttempt,
 } from "../explain/evidence.ts";
-import { lengthenFaults, normalizeClients } from "../plan/edits.ts";
+import { lengthenFaults, normalizeClients, renumberNodes } from "../plan/edits.ts";
 import { type Failure } from "../workloads/failure.ts";
 import { hasFinalPhase, toSpec, withOptions, withSeeds, type Plan } from "../plan/plan.ts";
 import { QUICK_RECOVERY_SECONDS } from "../triage/recovery.ts";
@@ -31,6 +31,11 @@ import { excerpts, guesses, unansweredRequests } from "./starting-points.ts";
 export interface SearchOptions<Run, Status> {
   /** The plan of the recorded run. */
   readonly recorded: Plan;
+  /**
+   * True if that run has fewer nodes than the user's test. Like any smaller cluster, it is then tried
+   * from n0 first, because a challenge's search replays the finding on nodes that may rely on n0.
+   */
+  readonly isResized: boolean;
   /** The failures of the recorded run, and the calls that they cite. */
   readonly failures: readonly Failure[];
   readonly calls: readonly Call[];
@@ -122,7 +127,7 @@ class Search<Run extends Trial, Status> {
   }
 
   async run(): Promise<Minimal<Run, Status> | NoMinimal> {
-    const { recorded, mayBeSlow, isVirtual, startDeadline, signal } = this.#options;
+    const { recorded, isResized, mayBeSlow, isVirtual, startDeadline, signal } = this.#options;
     const reduceDeadline = this.#options.reduceDeadline();
     const deadline = AbortSignal.any([startDeadline, reduceDeadline]);
     const full = this.#options.fullRecoverySeconds;
@@ -133,9 +138,11 @@ class Search<Run extends Trial, Status> {
     let hasFailedWithShortRecovery = false;
     let chain: FailedAttempt<Run>[] = [];
     for (const seconds of isVirtual() || !hasFinalPhase(workload) ? [full] : [short, full]) {
+      const points = [...this.#startingPoints(seconds, mayBeSlow ? seconds : recoverySeconds)];
       const starts = [
         ...chain.map(({ plan }) => withOptions(plan, { recoverySeconds: full })).toReversed(),
-        ...this.#startingPoints(seconds, mayBeSlow ? seconds : recoverySeconds),
+        ...(isResized ? points.map(renumberNodes) : []),
+        ...points,
       ];
       const start = await this.#firstFailing(starts, deadline);
       if (start === undefined) continue;

@@ -193,6 +193,7 @@ class Shrinker {
     };
     return findMinimal({
       recorded: this.#recorded,
+      isResized: spec.nodes.length < context.base.nodes.length,
       failures,
       calls: pairCalls(history, spec.nodes, spec.concurrency),
       mayBeSlow: failures.some((failure) => isAboutConvergence(failure, history)),

@@ -9,7 +9,8 @@ import { failuresIn } from "../../../src/harness/triage/classify.ts";
 import { keepAsking } from "../../../src/harness/triage/extend.ts";
 import { withCalm } from "../../../src/harness/triage/mild.ts";
 import { inProcessPool, NEVER_ABORTED, runTrial } from "../../support/runs.ts";
-import { scriptedSpec } from "../../support/spec.ts";
+import { parseSpec, scriptedSpec } from "../../support/spec.ts";
+import { interceptAll } from "../node-programs.ts";
 import { ask, logNode, send } from "./log-node.ts";
 
 const KAFKA = "-w kafka --node-count 1";
@@ -71,6 +72,23 @@ test("a saved silence is not confirmed by a rerun that sent no further requests"
     undefined,
     "poll",
   ]);
+});
+
+test.each([
+  ["n1,n2", "-w lin-kv", "n1,n2,n3,n4,n5"],
+  ["n0,n1", "-w lin-kv", "n0,n1,n2,n3,n4"],
+  ["n0,n1", "-w lin-kv --node-count 3", "n0,n1,n2"],
+])("silent nodes %s of a test with %s are asked again as %s", async (nodes, base, expected) => {
+  const silent = interceptAll(({ message, pass }) => message.body.type === "init" && pass());
+  const spec = scriptedSpec(`-w lin-kv --nodes ${nodes}`, '0s ask n1 {"type":"read","key":0}');
+  const trial = await runTrial(spec, silent);
+  const reruns: Trial[] = [];
+  const pool = inProcessPool(() => silent, { onTrial: (rerun) => void reruns.push(rerun) });
+  const context = { pool, signal: NEVER_ABORTED, base: parseSpec(base) };
+  expect(await keepAsking({ trial, failure: failuresIn(trial)[0]! }, context, {})).toBe(
+    "persisted",
+  );
+  expect(reruns.map((rerun) => rerun.spec.nodes.join())).toEqual([expected]);
 });
 
 describe("a client with 100 requests, of which the last timed out", () => {
