@@ -70,6 +70,38 @@ INFO [2021-02-07 16:33:26,180] main - jepsen.store Wrote
   });
 });
 
+/** Maelstrom's report of a node that wrote these lines to both streams, and then panicked. */
+function crashReport(line: string, count: number): string {
+  const lines = `${line}\n`.repeat(count);
+  return `Node n1 crashed with exit status 2. Before crashing, it wrote to STDOUT:
+
+${lines}
+And to STDERR:
+
+${lines}panic: bad
+
+Full STDERR logs are available in store/node-logs/n1.log`;
+}
+
+describe("the report of a crashed node", () => {
+  const line = "x".repeat(1000);
+
+  test("is kept whole if it is short", () => {
+    expect(crashReason(`${crashReport(line, 1)}\n${STACK}`)).toBe(crashReport(line, 1));
+  });
+
+  test("has each line shortened if it is long, and keeps the panic and the log's path", () => {
+    expect(crashReason(`${crashReport(line, 32)}\n${STACK}`)).toBe(
+      crashReport(`${"x".repeat(300)}…`, 32),
+    );
+  });
+
+  test("has at most 100 lines, with control sequences escaped", () => {
+    const lines = crashReason(`${crashReport("\u001B[2J", 1000)}\n${STACK}`)?.split("\n");
+    expect([lines?.length, lines?.at(-1)]).toEqual([100, "\\u001b[2J"]);
+  });
+});
+
 /** Builds a log that lists these command-line arguments in the format that Clojure prints. */
 function logWithArgs(...args: readonly string[]): string {
   const printed = args
