@@ -135,6 +135,14 @@ describe("on a terminal", () => {
     expect(output).not.toContain("\u001b[2J");
   });
 
+  test("--log-stderr omits a node's colours, which its log file keeps", async () => {
+    const script = ["--log-stderr", "--command", "printf '\\033[31mred\\033[0m\\n' >&2; exit 1"];
+    const output = await runInTerminal([...REAL_TIME_TEST, "--store", "coloured", ...script]);
+    expect(output).toContain("n0\tred\n");
+    const log = Bun.file(join(directory, "coloured/latest/node-logs/n0.log"));
+    expect(await log.text()).toBe("\u001b[31mred\u001b[0m\n");
+  });
+
   test("eddy without arguments prints a hint and runs as a node", async () => {
     const output = await runInTerminal([]);
     expect(output).toContain("eddy is running as a Maelstrom node");
