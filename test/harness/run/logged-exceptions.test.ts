@@ -137,6 +137,7 @@ describe("a log", () => {
 
 test.each<[string, Output]>([
   ["a handler's timeout", goFailure("forward: context deadline exceeded")],
+  ["a timeout with text after it", goFailure("context deadline exceeded (peer n1)")],
   ["a reply about a timeout", error("context deadline exceeded")],
   ["a callback's nil error", goLine("callback error: <nil>")],
 ])("in Go, %s is not quoted, and does not hide a later error", (_, routine) => {
