@@ -80,3 +80,21 @@ export const echoNode: NodeFactory = (host) => {
   });
   return node;
 };
+
+/** Makes a node reply to `init` an extra time, just before its own reply. */
+export function withRepeatedInit(makeNode: NodeFactory): NodeFactory {
+  return (host) => {
+    const node = makeNode(host);
+    return {
+      receive(line) {
+        const { src, dest, body } = parseMessage(line);
+        if (body.type === "init") {
+          const extra = { type: "init_ok", in_reply_to: body.msg_id };
+          host.write(JSON.stringify({ src: dest, dest: src, body: extra }));
+        }
+        node.receive(line);
+      },
+      wake: () => node.wake(),
+    };
+  };
+}

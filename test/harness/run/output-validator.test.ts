@@ -5,7 +5,13 @@ import { completeOptions, type TestOptions } from "../../../src/harness/workload
 import { type Outcome } from "../../../src/harness/run/outcome.ts";
 import { runVirtual } from "../../support/runs.ts";
 import { scriptedSpec } from "../../support/spec.ts";
-import { interceptRequests, nodeThatWrites, reply } from "../node-programs.ts";
+import {
+  interceptRequests,
+  nodeThatWrites,
+  reply,
+  strategyNode,
+  withRepeatedInit,
+} from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const defaults = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
@@ -80,4 +86,64 @@ test("an error reply to a client gives no exception", async () => {
   );
   expect(history.some(({ type }) => type === "info")).toBe(true);
   expect(exceptions).toEqual([]);
+});
+
+async function warningsOf(node: NodeFactory, ...steps: string[]): Promise<readonly string[]> {
+  const spec = scriptedSpec("--node-count 1", ...steps, "1s broadcast 0 at n0");
+  const { end, warnings } = await runVirtual(spec, node);
+  expect(end).toBe("complete");
+  return warnings.map(({ kind, count }) => `${kind} ×${count}`);
+}
+
+describe("the warning about a second reply to init", () => {
+  const correct = strategyNode("relay");
+
+  test.each([false, true])("is not a violation when faithful mode is %p", async (isFaithful) => {
+    const { end, violations, warnings } = await run(withRepeatedInit(correct), { isFaithful });
+    expect([end, violations]).toEqual(["complete", []]);
+    expect(warnings).toMatchObject([{ kind: "repeated-init", count: 3 }]);
+  });
+
+  test("is given again after a restart", async () => {
+    const steps = ["0s kill n0", "0.1s restart n0"];
+    expect(await warningsOf(withRepeatedInit(correct), ...steps)).toEqual(["repeated-init ×2"]);
+    expect(await warningsOf(correct, ...steps)).toEqual([]);
+  });
+
+  test("is the one about a late reply if the client has disconnected", async () => {
+    const late = interceptRequests("init", (call) => {
+      call.pass();
+      call.node.after(100, () => reply(call, { type: "init_ok" }));
+    });
+    expect(await warningsOf(late)).toEqual(["late-answer ×1"]);
+  });
+
+  test("is not given for a restart during init", async () => {
+    const slow = interceptRequests("init", ({ node, pass }) => void node.after(200, pass));
+    const steps = ["0s kill n0", "0.1s restart n0", "0.2s kill n0", "0.3s restart n0"];
+    expect(await warningsOf(slow, ...steps)).toEqual([]);
+  });
+
+  test("is not given if a scenario sends init again", async () => {
+    const step = '0s ask n0 {"type":"init","node_id":"n0","node_ids":["n0"]}';
+    expect(await warningsOf(correct, step, step)).toEqual([]);
+  });
+
+  test("is not given for messages to a node", async () => {
+    const line = '{"src":"n0","dest":"n0","body":{"type":"init_ok","in_reply_to":1}}';
+    const node = interceptRequests("init", ({ host, pass }) => {
+      host.write(line);
+      host.write(line);
+      pass();
+    });
+    expect(await warningsOf(node)).toEqual([]);
+  });
+
+  test("is not given if the first message lacked in_reply_to", async () => {
+    const node = interceptRequests("init", (call) => {
+      reply(call, { type: "init_ok", in_reply_to: undefined });
+      call.pass();
+    });
+    expect(await warningsOf(node)).toEqual(["unmatched-answer ×1"]);
+  });
 });
