@@ -147,3 +147,14 @@ describe("the warning about a second reply to init", () => {
     expect(await warningsOf(node)).toEqual(["unmatched-answer ×1"]);
   });
 });
+
+test.each([
+  ["n0", ["n1", "n2"], true],
+  ["n9", ["n1", "n2"], false],
+  ["n0", ["a", "n1"], false],
+])("that a message to %s among %j says which tests have an n0 is %p", async (dest, nodes, says) => {
+  const line = JSON.stringify({ src: "n1", dest, body: { type: "hello" } });
+  const { violations } = await run(nodeThatWrites(line), { nodes });
+  expect(violations).toMatchObject([{ kind: "stranger", dest }]);
+  expect(violations[0]?.message.includes("at n0 with --node-count or in a challenge")).toBe(says);
+});
