@@ -1,7 +1,8 @@
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { type LoadedFinding } from "../../../src/cli/saved/files.ts";
 import { parseFinding } from "../../../src/cli/saved/format.ts";
 import {
   describeTest,
@@ -9,7 +10,10 @@ import {
   selectFindings,
   type GivenTest,
 } from "../../../src/cli/saved/select.ts";
-import { emptyDirectory } from "../../support/directory.ts";
+import { isClean, replayFinding } from "../../../src/harness/fuzz/replay.ts";
+import { interceptRequests } from "../../harness/node-programs.ts";
+import { emptyDirectory, writeFiles } from "../../support/directory.ts";
+import { inProcessPool, NEVER_ABORTED } from "../../support/runs.ts";
 
 const directory = emptyDirectory();
 
@@ -68,23 +72,33 @@ const SAVED = [
   ["4/challenge", "--challenge 4", 3, ""],
 ] as const;
 
-function select(args: string): { selected: string[]; skipped: string[] } {
-  for (const [name, foundWith, nodeCount, step] of SAVED) {
-    const path = join(directory, "eddy-regressions", `${name}.txt`);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(
-      path,
-      `eddy finding 1\nfailure: x\nkind: missing\nfound with: ${foundWith}\nruns: 1
-      -w g-counter --node-count ${nodeCount} --seed 1\n${step}\nend`,
-    );
-  }
+function save(name: string, foundWith: string, run: string): void {
+  const header = `eddy finding 1\nfailure: x\nkind: missing\nfound with: ${foundWith}\nruns: 1`;
+  writeFiles(directory, { [`eddy-regressions/${name}.txt`]: `${header}\n${run}\nend` });
+}
+
+interface Selection {
+  readonly findings: readonly LoadedFinding[];
+  /** The names of the findings. */
+  readonly selected: readonly string[];
+  readonly skipped: readonly string[];
+}
+
+function selectSaved(args: string): Selection {
   using cleanup = new DisposableStack();
   cleanup.adopt(process.cwd(), (original) => process.chdir(original));
   process.chdir(directory);
   const command = parseFuzzArgs(args.split(" "))!;
   const skipped: string[] = [];
   const findings = selectFindings(command.test, command.space.faults, (text) => skipped.push(text));
-  return { selected: findings.map(({ path }) => basename(path, ".txt")), skipped };
+  return { findings, selected: findings.map(({ path }) => basename(path, ".txt")), skipped };
+}
+
+function select(args: string): Selection {
+  for (const [name, foundWith, nodeCount, step] of SAVED) {
+    save(name, foundWith, `-w g-counter --node-count ${nodeCount} --seed 1\n${step}`);
+  }
+  return selectSaved(args);
 }
 
 test.each([
@@ -107,4 +121,51 @@ test("says why it skips a finding of the same workload, which may be damaged", (
     expect.stringContaining("killed.txt: it does not match --nemesis"),
     expect.stringContaining("damaged.txt: not a saved finding"),
   ]);
+});
+
+function selectByNames(args: string): Selection {
+  for (const [name, foundWith, nodes] of [
+    ["3c/own", "--challenge 3c", "n2,n3"],
+    ["broadcast/from-n0", "-w broadcast", "n0,n1"],
+    ["broadcast/from-n1", "-w broadcast", "n1,n2"],
+    ["broadcast/with-gap", "-w broadcast --nodes n0,n2", "n0,n2"],
+  ] as const) {
+    const options = `-w broadcast --nodes ${nodes} --rate 0 --time-limit 1 --seed 1`;
+    save(name, foundWith, `${options}\n0s broadcast 0 at ${nodes.split(",")[0]}`);
+  }
+  return selectSaved(args);
+}
+
+describe("a finding's node names", () => {
+  test("must match a challenge's, unless that challenge found it", () => {
+    const { selected, skipped } = selectByNames("--challenge 3c");
+    expect(selected).toEqual(["own", "from-n0"]);
+    expect(skipped).toEqual([
+      expect.stringContaining("from-n1.txt: its nodes do not have the challenge's names"),
+      expect.stringContaining("with-gap.txt: its nodes do not have the challenge's names"),
+    ]);
+  });
+
+  test.each([
+    ["-w broadcast --nemesis kill", ["from-n0", "from-n1", "with-gap"]],
+    ["--challenge 3c --nemesis partition,kill", ["own", "from-n0"]],
+  ])("are ignored for the same test under other faults: %s replays %j", (args, names) => {
+    expect(selectByNames(args).selected).toEqual(names);
+  });
+
+  test.each([
+    ["--challenge 3c", ["n0", "n1", "n2", "n3", "n4"]],
+    ["-w broadcast --nemesis kill", ["n1", "n2", "n3", "n4"]],
+  ])("are kept with %s until a node misses n4, and then become %j", async (args, cluster) => {
+    const finding = selectByNames(args).findings.find(({ path }) => path.endsWith("from-n0.txt"))!;
+    expect(finding.spec.nodes).toEqual(["n0", "n1"]);
+    const needsN4 = interceptRequests("broadcast", ({ message, host, pass }) => {
+      host.write(JSON.stringify({ src: message.dest, dest: "n4", body: { type: "hello" } }));
+      pass();
+    });
+    const pool = inProcessPool(() => needsN4);
+    const replay = await replayFinding(finding, pool, NEVER_ABORTED);
+    expect(replay.missingPeer).toEqual({ name: "n4", cluster });
+    expect(isClean(replay)).toBe(true);
+  });
 });
