@@ -78,9 +78,12 @@ test.each([
   ["n1,n2", "-w lin-kv", "n1,n2,n3,n4,n5"],
   ["n0,n1", "-w lin-kv", "n0,n1,n2,n3,n4"],
   ["n0,n1", "-w lin-kv --node-count 3", "n0,n1,n2"],
+  ["n0,n1", "-w lin-kv --nodes s0,s1,s2", "n0,n1,n2"],
+  ["s0,s1", "-w lin-kv --nodes s0,s1,s2", "s0,s1,s2"],
 ])("silent nodes %s of a test with %s are asked again as %s", async (nodes, base, expected) => {
   const silent = interceptAll(({ message, pass }) => message.body.type === "init" && pass());
-  const spec = scriptedSpec(`-w lin-kv --nodes ${nodes}`, '0s ask n1 {"type":"read","key":0}');
+  const step = `0s ask ${nodes.split(",")[1]} {"type":"read","key":0}`;
+  const spec = scriptedSpec(`-w lin-kv --nodes ${nodes}`, step);
   const trial = await runTrial(spec, silent);
   const reruns: Trial[] = [];
   const pool = inProcessPool(() => silent, { onTrial: (rerun) => void reruns.push(rerun) });
