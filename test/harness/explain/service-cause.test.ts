@@ -113,6 +113,22 @@ describe("the cause of a wrong counter total", () => {
     expect(explainTotal([1, 2], 1, [write("n0", 3), rejected])).toBeUndefined();
   });
 
+  // Each exchange takes 2 ms, and so does the gap between two attempts.
+  test.each([
+    ["was still retrying", 2, 0, undefined],
+    ["may have doubled its delay", 2, 1, undefined],
+    ["gave up after a few tries", 3, 2, "cas not retried"],
+    ["tried once, just after a successful update", 1, 0, "cas not retried"],
+  ])("is a rejected cas only if the node has stopped: one that %s", (_, tries, reads, title) => {
+    const cas = { type: "cas", key: "k", from: 0, to: 2 };
+    const accesses = [
+      write("n1", 1),
+      ...Array.from({ length: tries }, () => exchange("n1", cas, { type: "error", code: 22 })),
+      ...Array.from({ length: reads }, () => read("n0", 1)),
+    ];
+    expect(explainTotal([1, 2], 1, accesses)?.title).toBe(title);
+  });
+
   test.each([[1], [{ total: 1 }], [{ total: 1, version: 5 }]])(
     "is a stale read of %j only if it was made during the final read and explains the error",
     (stored) => {
