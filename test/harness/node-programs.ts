@@ -65,7 +65,10 @@ export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
 }
 
 /** Replies with this body plus `in_reply_to`, bypassing the node's own handlers. */
-export function reply({ message, host }: Intercepted, body: Record<string, unknown>): void {
+export function reply(
+  { message, host }: Pick<Intercepted, "message" | "host">,
+  body: Record<string, unknown>,
+): void {
   const { src, dest } = message;
   host.write(
     JSON.stringify({ src: dest, dest: src, body: { in_reply_to: message.body.msg_id, ...body } }),
@@ -87,11 +90,8 @@ export function withRepeatedInit(makeNode: NodeFactory): NodeFactory {
     const node = makeNode(host);
     return {
       receive(line) {
-        const { src, dest, body } = parseMessage(line);
-        if (body.type === "init") {
-          const extra = { type: "init_ok", in_reply_to: body.msg_id };
-          host.write(JSON.stringify({ src: dest, dest: src, body: extra }));
-        }
+        const message = parseMessage(line);
+        if (message.body.type === "init") reply({ message, host }, { type: "init_ok" });
         node.receive(line);
       },
       wake: () => node.wake(),
