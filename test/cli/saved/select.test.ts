@@ -169,3 +169,12 @@ describe("a finding's node names", () => {
     expect(isClean(replay)).toBe(true);
   });
 });
+
+test.each([
+  ["--challenge 3c", { nodes: ["n0", "n1", "n2", "n3", "n4"], concurrency: 10 }],
+  ["-w broadcast --nemesis kill", { nodes: ["n0", "n1", "n2"], concurrency: 6 }],
+])("a search with %s judges a three-node test's finding against %j", (args, base) => {
+  const foundWith = "-w broadcast --node-count 3 --concurrency 6";
+  save("broadcast/small", foundWith, "-w broadcast --node-count 2 --seed 1");
+  expect(selectSaved(args).findings).toMatchObject([{ base }]);
+});

@@ -113,6 +113,12 @@ describe("the cause of a wrong counter total", () => {
     expect(explainTotal([1, 2], 1, [write("n0", 3), rejected])).toBeUndefined();
   });
 
+  test("is not a cas that was rejected during the final read", () => {
+    const cas = { type: "cas", key: "k", from: 0, to: 2 };
+    const rejected = exchange("n1", cas, { type: "error", code: 22 });
+    expect(explainTotal([1, 2], 1, [write("n0", 1)], rejected)).toBeUndefined();
+  });
+
   // Each exchange takes 2 ms, and so does the gap between two attempts.
   test.each([
     ["was still retrying", 2, 0, undefined],
