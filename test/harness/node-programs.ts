@@ -86,12 +86,28 @@ export const echoNode: NodeFactory = (host) => {
 
 /** Makes a node reply to `init` an extra time, just before its own reply. */
 export function withRepeatedInit(makeNode: NodeFactory): NodeFactory {
+  return beforeInit(makeNode, (call) => reply(call, { type: "init_ok" }));
+}
+
+/** Makes a node send `hello` to each peer, just before it replies to `init`. */
+export function withGreeting(makeNode: NodeFactory): NodeFactory {
+  return beforeInit(makeNode, ({ message: { dest: src, body }, host }) => {
+    for (const dest of body["node_ids"] as readonly string[]) {
+      if (dest !== src) host.write(JSON.stringify({ src, dest, body: { type: "hello" } }));
+    }
+  });
+}
+
+function beforeInit(
+  makeNode: NodeFactory,
+  act: (call: Pick<Intercepted, "message" | "host">) => void,
+): NodeFactory {
   return (host) => {
     const node = makeNode(host);
     return {
       receive(line) {
         const message = parseMessage(line);
-        if (message.body.type === "init") reply({ message, host }, { type: "init_ok" });
+        if (message.body.type === "init") act({ message, host });
         node.receive(line);
       },
       wake: () => node.wake(),

@@ -15,7 +15,13 @@ import { simulateOracle } from "./oracle.ts";
 import { simulate } from "../../src/harness/simulate.ts";
 import { Node } from "../../src/node/node.ts";
 import { runVirtual } from "../support/runs.ts";
-import { strategyNode, interceptAll, interceptRequests, reply } from "./node-programs.ts";
+import {
+  strategyNode,
+  interceptAll,
+  interceptRequests,
+  reply,
+  withGreeting,
+} from "./node-programs.ts";
 
 const LARGE: Partial<TestOptions> = {
   nodes: nodeNames(25),
@@ -202,9 +208,12 @@ describe("problems", () => {
 });
 
 /** Runs `relay`, which never resends. The options are untyped, as a JavaScript caller's are. */
-async function runRelay(options: object): Promise<{ isValid: boolean; warnings: string[] }> {
+async function runRelay(
+  options: object,
+  node: NodeFactory = strategyNode("relay"),
+): Promise<{ isValid: boolean; warnings: string[] }> {
   const warnings: string[] = [];
-  const { problems } = await simulate({ ...SHORT, ...options }, strategyNode("relay"), {
+  const { problems } = await simulate({ ...SHORT, ...options }, node, {
     onWarning: (text) => void warnings.push(text),
   });
   return { isValid: problems.length === 0, warnings };
@@ -233,6 +242,13 @@ describe("warnings", () => {
     expect(await runRelay({ ...slow, recoverySeconds: 5 })).toEqual({
       isValid: true,
       warnings: [],
+    });
+  });
+
+  test("name a message to a peer that had not started", async () => {
+    expect(await runRelay({}, withGreeting(strategyNode("relay")))).toEqual({
+      isValid: true,
+      warnings: [expect.stringMatching(/before n\d had started/u)],
     });
   });
 

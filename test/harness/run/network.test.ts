@@ -278,3 +278,36 @@ describe("sampleLatencyMs", () => {
     }
   });
 });
+
+describe("a node on hold", () => {
+  test("gets messages from clients at once, and those from servers in order on release", () => {
+    const network = testNetwork({ latencyMs: 0 });
+    network.hold("n4");
+    network.sendAt(0, "n1", "n4", "a");
+    network.at(1, () => network.add("n4", () => {}));
+    network.sendAt(1, "c1", "n4", "init");
+    network.sendAt(2, "n2", "n4", "b");
+    network.sendAt(2, "n2", "n3", "other");
+    network.sendAt(3, "n1", "n4", "c");
+    network.at(5, () => network.release("n4"));
+    network.sendAt(6, "n1", "n4", "d");
+    network.at(7, () => network.release("n4"));
+    expect(network.run()).toEqual([
+      "1 recv c1>n4 init",
+      "2 recv n2>n3 other",
+      "5 recv n1>n4 a",
+      "5 recv n2>n4 b",
+      "5 recv n1>n4 c",
+      "6 recv n1>n4 d",
+    ]);
+  });
+
+  test("counts a message's latency from when it was sent", () => {
+    const network = testNetwork();
+    network.hold("n4");
+    network.sendAt(0, "n1", "n4", "a");
+    network.sendAt(80, "n1", "n4", "b");
+    network.at(150, () => network.release("n4"));
+    expect(network.run()).toEqual(["150 recv n1>n4 a", "180 recv n1>n4 b"]);
+  });
+});
