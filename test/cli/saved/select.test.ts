@@ -3,8 +3,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { type LoadedFinding } from "../../../src/cli/saved/files.ts";
-import { parseFinding } from "../../../src/cli/saved/format.ts";
+import { formatFinding, parseFinding, type FindingFile } from "../../../src/cli/saved/format.ts";
 import {
+  asMoved,
   describeTest,
   excludingOption,
   selectFindings,
@@ -177,4 +178,37 @@ test.each([
   const foundWith = "-w broadcast --node-count 3 --concurrency 6";
   save("broadcast/small", foundWith, "-w broadcast --node-count 2 --seed 1");
   expect(selectSaved(args).findings).toMatchObject([{ base }]);
+});
+
+/** Returns the file that the search saves, or undefined if it names the original. */
+function copyOf(foundWith: string, args: string): FindingFile | undefined {
+  save("broadcast/moved", foundWith, "-w broadcast --node-count 2 --seed 1");
+  const { findings } = selectSaved(args);
+  expect(findings).toHaveLength(1);
+  const moved = asMoved(findings[0]!, parseFuzzArgs(args.split(" "))!.test.spec);
+  return "path" in moved ? undefined : parseFinding(formatFinding(moved));
+}
+
+describe("a finding that a search has moved", () => {
+  test.each([
+    ["-w broadcast", "-w broadcast --node-count 5"],
+    ["-w broadcast --node-count 25", "-w broadcast --node-count 5"],
+    ["-w broadcast --nodes x,y,z", "-w broadcast --node-count 5"],
+    ["-w broadcast --latency 100 --rate 5", "-w broadcast --node-count 5 --latency 100 --rate 5"],
+    ["-w broadcast --isolated-node n1", "-w broadcast --node-count 5 --isolated-node n1"],
+    ["-w broadcast --isolated-node n5", "-w broadcast --node-count 5"],
+  ])("from %s to a challenge's nodes is copied with %s", (foundWith, expected) => {
+    const copy = copyOf(foundWith, "--challenge 3c");
+    expect(copy?.foundWith.join(" ")).toBe(expected);
+    expect(copy?.spec.nodes).toEqual(["n0", "n1"]);
+  });
+
+  test.each([
+    ["the challenge found it", "--challenge 3c --seed 2", "--challenge 3c"],
+    ["the search has no challenge", "-w broadcast --seed 2", "-w broadcast"],
+    ["the search has other nodes", "-w broadcast", "--challenge 3c --node-count 2"],
+    ["its file has those nodes", "-w broadcast --node-count 5", "--challenge 3c"],
+  ])("is not copied if %s", (_, foundWith, args) => {
+    expect(copyOf(foundWith, args)).toBeUndefined();
+  });
 });
