@@ -6,10 +6,10 @@
 import { expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Host, Node, type NodeProgram } from "eddy";
-import { BroadcastServer } from "../src/broadcast/server.ts";
-import { STRATEGIES } from "../src/broadcast/strategies/index.ts";
+import { type Host, type NodeProgram } from "eddy";
+import { STRATEGIES, type StrategyName } from "../src/broadcast/strategies/index.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
+import { strategyNode } from "./harness/node-programs.ts";
 import { FIVE_NODES, init } from "./support/messages.ts";
 
 const EXAMPLES = join(import.meta.dir, "../src/examples");
@@ -26,14 +26,9 @@ function expectSilence(makeNode: (host: Host) => NodeProgram): void {
   }
 }
 
-test.each(Object.entries(STRATEGIES))(
+test.each(Object.keys(STRATEGIES) as StrategyName[])(
   "the %s strategy sends only init_ok until it gets another message",
-  (_, { make }) =>
-    expectSilence((host) => {
-      const node = new Node(host);
-      new BroadcastServer(node, make);
-      return node;
-    }),
+  (strategy) => expectSilence(strategyNode(strategy)),
 );
 
 test.each(EXAMPLE_NODES)("%s sends only init_ok until it gets another message", async (name) =>

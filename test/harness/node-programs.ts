@@ -3,12 +3,15 @@
 import { BroadcastServer, type ServedWorkload } from "../../src/broadcast/server.ts";
 import { STRATEGIES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { type NodeFactory } from "../../src/harness/clusters/in-process/cluster.ts";
-import { type Host } from "../../src/node/host.ts";
+import { type Host, type NodeProgram } from "../../src/node/host.ts";
 import { type Message, parseMessage } from "../../src/node/message.ts";
 import { Node } from "../../src/node/node.ts";
 
 /** A node that runs one of eddy's own strategies, for the broadcast or g-set workload. */
-export function strategyNode(strategy: StrategyName, workload?: ServedWorkload): NodeFactory {
+export function strategyNode(
+  strategy: StrategyName,
+  workload?: ServedWorkload,
+): (host: Host) => NodeProgram {
   return (host) => {
     const node = new Node(host);
     new BroadcastServer(node, STRATEGIES[strategy].make, workload);

@@ -14,6 +14,7 @@ import { checkHistory } from "../../../../src/harness/verdict/verdict.ts";
 import { inferConcurrency } from "../../../../src/harness/history/calls.ts";
 import { runVirtual } from "../../../support/runs.ts";
 import { type StrategyName } from "../../../../src/broadcast/strategies/index.ts";
+import { type NodeFactory } from "../../../../src/harness/clusters/in-process/cluster.ts";
 import { strategyNode, interceptRequests } from "../../node-programs.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
@@ -39,7 +40,7 @@ interface ScenarioRun extends Outcome {
 async function play(
   text: string,
   overrides: Partial<TestOptions> = {},
-  makeNode = strategyNode("tree"),
+  makeNode: NodeFactory = strategyNode("tree"),
 ): Promise<ScenarioRun> {
   const nodes = overrides.nodes ?? NODES;
   const options = { ...BASE, nodes, scenario: parseScenario(text, nodes), ...overrides };
